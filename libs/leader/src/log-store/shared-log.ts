@@ -109,6 +109,11 @@ export interface SharedLog {
    */
   read(from: number, slotsMax: number): Promise<readonly Slot[]>;
   /**
+   * @internal Makes an empty read, so that the caller can time it. It calls `sent` when the read no longer waits for
+   * this process's commits. Without this method, callers use `read`.
+   */
+  probeRead?(sent: () => void): Promise<unknown>;
+  /**
    * Calls `wake` soon after any member appends. The notification is only a hint and may be lost. Returns a function
    * that unsubscribes.
    */

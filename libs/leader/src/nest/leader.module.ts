@@ -71,7 +71,7 @@ import { electionToken, membershipToken, replicatedLogToken } from './tokens.js'
  * application.
  *
  * - `GET /leader/status`, `/leader/fitness`, `/leader/members`, `/leader/log` and `/leader/snapshot-part`
- * - `POST /leader/nominations`, `/leader/hints`, `/leader/transfers` and `/leader/members`
+ * - `POST /leader/nominations`, `/leader/hints`, `/leader/measurements`, `/leader/transfers` and `/leader/members`
  * - `POST /leader/read-index`, `/leader/proposals`, `/leader/reports`, `/leader/job-requests` and
  *   `/leader/service-calls`
  * - `POST /raft/:group/messages`, and `Upgrade` requests to `/raft/:group/stream`

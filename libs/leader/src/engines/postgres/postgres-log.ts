@@ -160,6 +160,15 @@ export class PostgresLog implements SharedLog {
     }
   }
 
+  probeRead(sent: () => void): Promise<unknown> {
+    const { isPooled } = this.shared.primary;
+    if (!isPooled) sent();
+    return this.connections.reader.use(({ session }) => {
+      if (isPooled) sent();
+      return session.query('SELECT 1', []);
+    });
+  }
+
   follow(wake: () => void): () => void {
     this.wakes.add(wake);
     this.shared.notifications.expectAppends();

@@ -121,6 +121,12 @@ export class SharedLogReplica implements GroupEngine {
     return { callMs, description: `the log server is slow: a call has waited ${callMs} ms` };
   }
 
+  async probeRead(sent: () => void): Promise<unknown> {
+    if (this.log.probeRead !== undefined) return this.log.probeRead(sent);
+    sent();
+    return this.log.read(Number.MAX_SAFE_INTEGER, 1);
+  }
+
   get leaderSeenWithinMs(): number {
     const { holdsPresence, leaseMs } = this.settings.engine;
     // Unless the leader holds a database session, only its next heartbeat shows that it is alive.

@@ -17,8 +17,7 @@ export interface GroupDriver {
   /**
    * On a leader, returns the reason and the possible successors if it should transfer leadership.
    *
-   * Drivers whose log is on a database server do not implement this method. Their members do not know each other, and a
-   * slow database is equally slow for all of them.
+   * Drivers whose log is on a database server do not implement this method. Their members need not know each other.
    */
   handOverDue?(application: { readonly isFit: boolean }): HandOver | undefined;
   /** Restarts the period for which a higher-priority member must stay reachable before leadership moves to it. */
@@ -31,6 +30,8 @@ export interface GroupDriver {
   readonly leaderLeaseMs?: number;
   /** The size in bytes of the entries that are not durable yet. */
   readonly unwrittenBytes: number;
+  /** How long the oldest unfinished write has waited for this member's disk, in ms. */
+  readonly diskWaitMs?: number;
   /** Present only if a database server stores the snapshots for all members. */
   readonly snapshots?: SharedSnapshots;
   /** Called once, by the engine. */

@@ -53,6 +53,8 @@ export interface GroupEngine {
   /** The reason why the server that stores the log is currently unavailable, if it is. */
   readonly serverProblem?: string | undefined;
   readonly slowness?: ServerSlowness | undefined;
+  /** Makes an empty read from the server. See `SharedLog.probeRead`. */
+  probeRead?(sent: () => void): Promise<unknown>;
   /** How long a member that has just started may need to learn that a leader is alive, in ms. */
   readonly leaderSeenWithinMs?: number;
   /** The last index of a log on a server at the time when this replica opened it. */

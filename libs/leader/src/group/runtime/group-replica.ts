@@ -9,6 +9,7 @@ import { type Reluctance, reluctanceTexts } from '../election/reluctance.js';
 import type { GroupConfig } from '../options/parse-group-options.js';
 import { Founding } from '../identity/founding.js';
 import type { StoreCondition } from '../../log-store/log-store.js';
+import { PlacementMonitor } from '../placement/placement-monitor.js';
 import type { AppliedState } from '../replicated-log/applied-state.js';
 import type { Applier } from '../replicated-log/applier.js';
 import { Callers } from '../replicated-log/callers.js';
@@ -41,6 +42,7 @@ export class GroupReplica {
   /** Notifies listeners of every change to `ElectionState`, except changes of its indexes. */
   readonly changes: StatusWatch;
   readonly timeStamps: TimeStamps;
+  readonly placement: PlacementMonitor | undefined;
   private readonly callers: Callers;
   private readonly appliedLog: AppliedLog;
   private readonly leadershipTransfer: LeadershipTransfer;
@@ -102,6 +104,12 @@ export class GroupReplica {
     this.candidacy = new Candidacy(this.leadership, () => this.state.appliedIndex);
     this.leadershipTransfer = new LeadershipTransfer(this);
     this.unfitStepDown = new UnfitStepDown(this, this.leadershipTransfer.fitness);
+    this.placement =
+      ports.placement &&
+      new PlacementMonitor(this, ports.placement, (reason, successor) => {
+        user.observer.poorlyPlaced?.(reason);
+        this.leadershipTransfer.giveUp(reason, successor);
+      });
     this.memberList = new MemberList(config.members);
     this.founding = ports.peerIdentities && new Founding(ports.peerIdentities);
     extension.attach?.(this);
@@ -245,6 +253,7 @@ export class GroupReplica {
     this.membersChanged(this.raftStatus);
     if (this.storeCondition !== 'writable') driver.holdAppends(true);
     this.unfitStepDown.begin();
+    this.placement?.start();
     this.setReluctance(this.reluctant);
     this.changes.announce();
   }
@@ -447,6 +456,7 @@ export class GroupReplica {
   }
 
   private end(): void {
+    this.placement?.stop();
     this.driver?.stop();
     this.driver = undefined;
     this.candidacy.withdraw();

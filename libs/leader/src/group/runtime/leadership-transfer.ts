@@ -127,7 +127,8 @@ export class LeadershipTransfer {
 
   private async handOver(successors: readonly ReplicaId[], reason: HandOverReason): Promise<void> {
     const term = this.replica.status?.term;
-    const successor = await this.firstFit(successors, reason);
+    const connected = successors.filter((id) => this.replica.placement?.isPoorlyConnected(id) !== true);
+    const successor = await this.firstFit(connected, reason);
     if (!this.leads(term)) return;
     if (successor === undefined) {
       // No successor is fit. A transfer to a higher-priority member is retried after another
@@ -159,11 +160,13 @@ export class LeadershipTransfer {
     return successors.find((_, position) => fit[position]);
   }
 
-  // Gives up leadership because the log cannot be written. The leader does so even if there is no successor, so that
-  // it acknowledges nothing that it cannot store.
-  private giveUp(reason: string): void {
+  /**
+   * Gives up leadership even if the transfer fails. A leader that cannot write its log must acknowledge nothing, and one
+   * behind a slow link cannot complete a transfer in time.
+   */
+  giveUp(reason: string, successor?: string): void {
     this.yielding = true;
-    handOverLeadership(this.replica, undefined)
+    handOverLeadership(this.replica, successor)
       .catch((error: unknown) => {
         this.replica.user.observer.problem?.(`no member took over leadership immediately (${reason})`, error);
         this.replica.stepDown(reason);

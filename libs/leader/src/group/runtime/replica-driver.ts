@@ -47,6 +47,8 @@ export class ReplicaDriver extends SerialDriver<Input> implements GroupDriver {
   private withheld: DeferredEnvelope[] = [];
   private leaderContactAt = -Infinity;
   private unwrittenSum = 0;
+  /** When each unfinished write began. The store completes writes in order. */
+  private readonly writesStartedAt: number[] = [];
   private appendsHeld = false;
 
   constructor(
@@ -93,6 +95,11 @@ export class ReplicaDriver extends SerialDriver<Input> implements GroupDriver {
   /** The size in bytes of the entries that were passed to the store and are not durable yet. */
   get unwrittenBytes(): number {
     return this.unwrittenSum;
+  }
+
+  get diskWaitMs(): number {
+    const now = this.ports.clock.now();
+    return now - (this.writesStartedAt[0] ?? now);
   }
 
   start(): void {
@@ -165,9 +172,11 @@ export class ReplicaDriver extends SerialDriver<Input> implements GroupDriver {
     const started = this.ports.clock.now();
     const bytes = batch.entries.reduce((sum, { data }) => sum + data.length, 0);
     this.unwrittenSum += bytes;
+    this.writesStartedAt.push(started);
     this.ports.store.append(batch).then(
       () => {
         this.unwrittenSum -= bytes;
+        this.writesStartedAt.shift();
         if (this.stopped) return;
         this.durableSequence = batch.sequence;
         this.listener.persisted(this.ports.clock.now() - started, batch);

@@ -16,6 +16,8 @@ export interface ReplicaObserver {
   storage?(condition: StoreCondition): void;
   /** The application is not fit to lead, for the given reason. Undefined means that it is fit again. */
   fitness?(unfitReason: string | undefined): void;
+  /** @internal The leader hands over, because other members are better placed. */
+  poorlyPlaced?(reason: string): void;
   /** This member's log is empty, and it cannot determine whether the group is new until the listed members respond. */
   waitingForMembers?(silent: readonly string[]): void;
   /** This member has lost its stored log. The member does not vote until it has caught up. */

@@ -4,6 +4,7 @@ import type { LeadershipHooks } from '../election/leadership.js';
 import type { LogStore } from '../../log-store/log-store.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { GroupMember } from '../../primitives/member.js';
+import type { PlacementPorts } from '../placement/placement-monitor.js';
 import type { StateMachine } from '../replicated-log/state-machine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import type { Clock } from '../../primitives/clock.js';
@@ -21,6 +22,8 @@ export interface ReplicaPorts extends Partial<RaftPorts> {
    * Queries whether a member's application is fit to lead. It may reject. If it is omitted, every member counts as fit.
    */
   readonly queryFitness?: (member: GroupMember, needs: { readonly jobs: boolean }) => Promise<boolean>;
+  /** Lets the members compare how well they are placed. If it is omitted, a leader stays for as long as it can. */
+  readonly placement?: PlacementPorts | undefined;
   /** Called whenever the membership changes, with the members that the transport must be able to reach. */
   readonly reach?: (members: readonly GroupMember[]) => void;
 }

@@ -24,6 +24,7 @@ import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import type { Clock } from '../../primitives/clock.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { MemberOptions } from '../../primitives/member.js';
+import type { PeerAddress } from '../../wire/calls/measurements.js';
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { type SettledConfiguration, settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
@@ -33,6 +34,7 @@ import type { MemberRejections } from '../../wire/transport/member-rejections.js
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
 import type { MemberQueries } from './member-queries.js';
+import { placementPorts } from './placement-ports.js';
 
 /** The objects that a group has in every mode, and that exist before it is assembled. */
 export interface GroupParts {
@@ -109,7 +111,7 @@ export async function assembleGroup(
   if (config.sharedLog !== undefined) return onServer(config.sharedLog, declared, parts, user);
   const mayBeScript = declared.isStandalone && config.ports.logStore === undefined;
   const colocated = mayBeScript ? await colocatedMember(config, parts.calls) : undefined;
-  if (colocated === undefined && declared.options.observer !== true) return onRaft(config, parts, user);
+  if (colocated === undefined && declared.options.observer !== true) return onRaft(declared, parts, user);
   const basePath = (colocated && splitMemberUrl(colocated).path) || declared.basePath;
   return asObserver(configOf({ ...declared, basePath }), parts, user);
 }
@@ -167,7 +169,10 @@ function onServer(
   });
   const builtInChecks = observerChecks(declared, parts);
   const mayBeScript = builtInChecks.includes(applicationCheck);
-  const replica = new GroupReplica(config, { clock, engine: server, builtInChecks }, user, extension);
+  const isObserving = (): boolean => isObserver || (mayBeScript && applicationCheck.isObserver);
+  const listed = config.members.length > 1 ? config.members : undefined;
+  const placement = placementPorts(declared, peerIdentities, () => (isObserving() ? [] : listed));
+  const replica = new GroupReplica(config, { clock, engine: server, builtInChecks, placement }, user, extension);
   return {
     config,
     replica,
@@ -175,7 +180,7 @@ function onServer(
     peerIdentities,
     census,
     needsPeers: false,
-    isObserver: () => isObserver || (mayBeScript && applicationCheck.isObserver),
+    isObserver: isObserving,
     members: () => config.members,
     // On PostgreSQL and etcd, no process knows all members, and no client needs the list.
     configuration: () => null,
@@ -225,7 +230,8 @@ function asObserver(config: GroupConfig, parts: GroupParts, user: ReplicaUser): 
   };
 }
 
-async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser): Promise<AssembledGroup> {
+async function onRaft(declared: GroupDeclaration, parts: GroupParts, user: ReplicaUser): Promise<AssembledGroup> {
+  const config = configOf(declared);
   const { name, nodeId, self, members, dataDir, ports } = config;
   const { clock, bootId, jobs, calls } = parts;
   const { observer } = user;
@@ -271,9 +277,10 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
     store: ports.decorate?.store?.(store) ?? store,
     transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
   });
+  const voters = (): readonly PeerAddress[] => replica.members.filter(({ kind }) => kind === 'voter');
   const replica: GroupReplica = new GroupReplica(
     config,
-    { ...network, ...engine.ports, engine },
+    { ...network, ...engine.ports, engine, placement: http && placementPorts(declared, peerIdentities, voters) },
     user,
     jobs.extension({
       ...directJobLinks(config, parts),

@@ -10,6 +10,8 @@ export interface GroupDeclaration {
   readonly seed: number;
   /** Whether the application has no HTTP server of its own. */
   readonly isStandalone: boolean;
+  /** Whether the members call each other. */
+  readonly needsCalls?: boolean;
   /** The prefix of the application's routes. All members run the same application, so it applies to their URLs too. */
   readonly basePath: string;
   /** Set if nothing but jobs depends on the leader, which lets the engine choose a longer lease. */

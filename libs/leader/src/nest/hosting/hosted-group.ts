@@ -37,6 +37,7 @@ import { catchUpAtStart } from './catch-up-at-start.js';
 import { clusterWorkerProblem } from './cluster-worker.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
 import { GroupShutdown } from './group-shutdown.js';
+import { delaysOf } from './member-delays.js';
 import { MemberQueries } from './member-queries.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
@@ -310,6 +311,7 @@ export class HostedGroup {
       bootId: this.bootId,
       leaderContactAgeMs: Number.isFinite(age) ? Math.round(age) : null,
       ...(state.role === 'leader' && this.http && { roundTripsMs: this.http.roundTripsMs() }),
+      ...delaysOf(this.replica),
       storage: this.replica?.storeCondition ?? 'writable',
       obstacle: this.obstacle() ?? null,
       history: this.replica?.history ?? 'unknown',

@@ -289,6 +289,7 @@ export class LeaderGroups
       // Despite its type, `httpAdapter` is null in an application without HTTP.
       isStandalone: !this.adapterHost.httpAdapter,
       basePath: this.basePath,
+      needsCalls: group.needsCalls,
       onlyJobs: needsLeader || this.memberStreams.hasAdded(group) ? undefined : { hasJobs },
     });
     void group.backgroundStart.then(() => group.replica?.isOpen === true && this.logStart(group));
@@ -344,6 +345,10 @@ export class LeaderGroups
             `[${name}] this replica is the leader but is not fit to lead (${unfitReason}); it transfers leadership if another member is fit`,
           );
       },
+      poorlyPlaced: (reason) =>
+        this.logger.warn(
+          `[${name}] this replica hands over leadership, because ${reason}. Check this machine's network and load`,
+        ),
       memberRejects: ({ member, url, status, response }) =>
         this.logger.error(
           `[${name}] member ${member} does not respond like a member: ${url} responded with ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,

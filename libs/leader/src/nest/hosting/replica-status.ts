@@ -1,6 +1,7 @@
 import type { StoreCondition } from '../../log-store/log-store.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { SettledConfiguration } from '../../wire/calls/settled-configuration.js';
+import type { MemberDelays } from './member-delays.js';
 
 /**
  * The response to `GET /leader/status`, in which one replica describes its own state and the leader that it follows.
@@ -28,6 +29,8 @@ export interface ReplicaStatus {
   readonly leaderContactAgeMs: number | null;
   /** On a leader of embedded Raft, the round-trip time of its heartbeats in ms, for each follower that responds. */
   readonly roundTripsMs?: Readonly<Record<string, number>>;
+  /** @internal The delays that this replica has measured, if any. */
+  readonly delays?: MemberDelays;
   /**
    * `full` means that the log's disk has no free space, and `missing` that files of the log were deleted, moved or
    * replaced. In both cases, this replica accepts no entries and cannot lead.

@@ -1,5 +1,6 @@
 import { NotFoundException } from '@nestjs/common';
 import type { GroupMember } from '../../primitives/member.js';
+import { type Measurements, parseMeasurements } from '../../wire/calls/measurements.js';
 import { InvalidCallError, parseCall } from '../../wire/calls/parse-call.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
@@ -47,6 +48,13 @@ export class LeaderHandlers {
     const group = namedGroup(this.groups, name);
     const fitness = await group.fitness();
     return group.config.auth === 'none' ? { ...fitness, why: publicUnfitReason(fitness.why) } : fitness;
+  }
+
+  /** Receives another member's measurements, and responds with this replica's. */
+  measurements(group: string | undefined, body: unknown): Measurements {
+    const placement = requestedGroup(this.groups, group).replica?.placement;
+    if (placement === undefined) throw new NotFoundException(problemDetails(404, 'This member takes no measurements.'));
+    return placement.exchange(parseMeasurements(body));
   }
 
   /**

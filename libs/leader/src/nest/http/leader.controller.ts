@@ -39,6 +39,11 @@ export class LeaderController {
     return this.routes.handle('POST /leader/hints', call, reply);
   }
 
+  @Post('measurements')
+  measurements(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
+    return this.routes.handle('POST /leader/measurements', call, reply);
+  }
+
   @Post('transfers')
   transfer(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
     return this.routes.handle('POST /leader/transfers', call, reply);

@@ -44,6 +44,7 @@ export class MemberRoutes {
       ['GET /leader/snapshot-part', ({ query }) => leader.snapshotPart(query.group, query.name)],
       ['POST /leader/nominations', ({ body }) => leader.nominate(body)],
       ['POST /leader/hints', ({ body }) => leader.hint(body)],
+      ['POST /leader/measurements', ({ query, body }) => leader.measurements(query.group, body)],
       ['POST /leader/transfers', ({ body }) => leader.transfer(body)],
       ['GET /leader/members', ({ query }) => leader.members(query.group)],
       ['POST /leader/members', ({ body }) => leader.changeMembers(body)],

@@ -1,0 +1,39 @@
+import type { Measurements } from '../../wire/calls/measurements.js';
+
+/** A request that passes through the leader makes several calls, so beyond this it risks a deadline of a few seconds. */
+export const slowCallMs = 600;
+export const slowReadMs = 200;
+/** A member is better placed only if it is this many times as quick, which noise does not explain. */
+export const advantage = 4;
+
+export interface PlacementView {
+  /** The recent measurements of the members, including those of the member that decides. */
+  readonly reports: readonly Measurements[];
+  /** The size of the group, including the members without measurements. */
+  readonly memberCount: number;
+  /** How much of each duration the judged member's own work explains. That delay would move with the leadership. */
+  readonly busyMs: number;
+}
+
+/** Returns the members that a majority reaches quickly, while the same majority reaches `id` slowly or not at all. */
+export function betterConnected(id: string, { reports, memberCount, busyMs }: PlacementView): readonly Measurements[] {
+  const callMs = (from: string, to: string): number | undefined =>
+    reports.find((report) => report.id === from)?.peers.find((peer) => peer.id === to)?.callMs;
+  const delayOf = (witness: string): number => Math.max(callMs(witness, id) ?? 0, callMs(id, witness) ?? 0) - busyMs;
+  const witnesses = reports.filter((report) => delayOf(report.id) >= slowCallMs);
+  const prefers = (witness: string, successor: string): boolean =>
+    witness === successor || advantage * (callMs(witness, successor) ?? Infinity) <= delayOf(witness);
+  return witnesses.filter(
+    (successor) => witnesses.filter((witness) => prefers(witness.id, successor.id)).length > memberCount / 2,
+  );
+}
+
+/**
+ * Returns the members that read quickly from the log server while `id` reads slowly. Commits are not compared, because
+ * slow commits affect every leader alike.
+ */
+export function nearerToServer(id: string, { reports, busyMs }: PlacementView): readonly Measurements[] {
+  const readMs = (reports.find((report) => report.id === id)?.serverReadMs ?? 0) - busyMs;
+  if (readMs < slowReadMs) return [];
+  return reports.filter(({ serverReadMs = Infinity }) => advantage * serverReadMs <= readMs);
+}

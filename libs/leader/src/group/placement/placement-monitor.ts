@@ -1,0 +1,191 @@
+import type { Timer } from '../../primitives/clock.js';
+import type { Measurements, PeerAddress } from '../../wire/calls/measurements.js';
+import type { GroupReplica } from '../runtime/group-replica.js';
+import { advantage, betterConnected, type PlacementView, slowCallMs, slowReadMs } from './better-placed.js';
+import { CallTimer } from './call-timer.js';
+import { alertIntervalMs, MeasuredPeer, type MeasurementChannel } from './measured-peer.js';
+import { OwnDelays } from './own-delays.js';
+import { PlacementPolicy } from './placement-policy.js';
+
+const tickMs = 250;
+/** Without a member list, the leader and this many of its followers stand for the group. */
+const unlistedPeersMax = 4;
+const unlistedPeerMemoryMs = 10_000;
+
+export interface PlacementPorts {
+  /** Returns the voters including this member, or undefined if the group has no member list. */
+  voters(): readonly PeerAddress[] | undefined;
+  connect(peer: PeerAddress): MeasurementChannel;
+  /** Returns the CPU time that this process has used. */
+  cpuMs(): number;
+}
+
+/**
+ * Measures how quickly this member reaches the others and the log server, and exchanges the results with them. Both
+ * sides call, because a leader whose address is unreachable learns that only from the responses to its own calls.
+ */
+export class PlacementMonitor {
+  private readonly peers = new Map<string, MeasuredPeer>();
+  private readonly read = new CallTimer();
+  private readonly fitnessCheck = new CallTimer();
+  private readonly delays = new OwnDelays();
+  private readonly policy = new PlacementPolicy();
+  /** The last known leader. One that repeatedly loses and regains its lease is still being judged in between. */
+  private leader: PeerAddress | undefined;
+  private canLead = false;
+  private timer: Timer | undefined;
+
+  constructor(
+    private readonly replica: GroupReplica,
+    private readonly ports: PlacementPorts,
+    private readonly handOver: (reason: string, successor: string | undefined) => void,
+  ) {}
+
+  start(): void {
+    const { clock } = this.replica.ports;
+    const dueAt = clock.now() + tickMs;
+    this.timer = clock.setTimer(dueAt, () => {
+      const now = clock.now();
+      this.delays.ticked({ at: now, lateMs: now - dueAt, cpuMs: this.ports.cpuMs() });
+      this.start();
+      if (this.replica.reluctance !== 'starting' && this.replica.reluctance !== 'stopping') this.tick(now);
+    });
+  }
+
+  stop(): void {
+    this.timer?.cancel();
+    this.timer = undefined;
+    this.setPeers([]);
+  }
+
+  /** Handles another member's call, and returns the response. */
+  exchange(theirs: Measurements): Measurements {
+    const hasRoom = this.timer !== undefined && this.ports.voters() === undefined && this.peers.size < unlistedPeersMax;
+    if (hasRoom && this.isLeader) this.addPeer(theirs);
+    this.peers.get(theirs.id)?.received(theirs);
+    return this.own();
+  }
+
+  own(): Measurements {
+    const { config, slowness, ports } = this.replica;
+    return {
+      id: config.self.id,
+      url: config.self.url,
+      peers: [...this.peers.values()].map(({ address, callMs }) => ({ ...address, callMs })),
+      serverCallMs: slowness?.callMs,
+      serverReadMs: this.read.ms(ports.clock.now(), slowReadMs),
+      canLead: this.canLead,
+    };
+  }
+
+  get stallMs(): number | undefined {
+    return this.delays.stallMs;
+  }
+
+  /** Whether a member would have to hand leadership over again. */
+  isPoorlyConnected(id: string): boolean {
+    return betterConnected(id, { ...this.view(), busyMs: 0 }).length > 0;
+  }
+
+  private get isLeader(): boolean {
+    return this.leader?.id === this.replica.config.self.id;
+  }
+
+  private view(): PlacementView {
+    const reports = [this.own(), ...[...this.peers.values()].flatMap(({ report }) => report ?? [])];
+    return { reports, memberCount: this.peers.size + 1, busyMs: this.delays.busyMs };
+  }
+
+  private tick(now: number): void {
+    const { replica } = this;
+    this.leader = replica.members.find(({ id }) => id === replica.status?.leader) ?? this.leader;
+    this.setPeers(this.ports.voters() ?? this.unlistedPeers(now));
+    if (this.peers.size === 0) return;
+    const view = this.view();
+    const isAlert = isSlow(this.leader?.id, view);
+    for (const peer of this.peers.values()) void peer.exchangeIfDue(() => this.own(), { isAlert });
+    if (!this.needsRead(view)) this.read.forget();
+    else if (this.read.begin(now, alertIntervalMs)) void this.measureRead();
+    if (!isAlert || this.isLeader) this.canLead = false;
+    else if (this.fitnessCheck.begin(now, alertIntervalMs)) void this.checkFitness();
+
+    const due = this.policy.decide(now, {
+      ...view,
+      self: replica.config.self.id,
+      leader: this.leader?.id,
+      mayHandOver: replica.status?.role === 'leader' && !replica.leadership.isReleased,
+      isIsolated: this.isIsolated(),
+    });
+    if (due !== undefined) this.handOver(due.reason, due.successor);
+  }
+
+  /** With embedded Raft, an isolated leader loses its quorum. Without a member list, the others may have left. */
+  private isIsolated(): boolean {
+    const peers = [...this.peers.values()];
+    if (this.replica.ports.engine.probeRead === undefined || this.ports.voters() === undefined) return false;
+    return peers.length > 1 && peers.every(({ outcome, report }) => outcome === 'silent' && report === undefined);
+  }
+
+  /** The leader reads only if a follower is quick, because behind a busy pooler each read delays its next renewal. */
+  private needsRead({ reports }: PlacementView): boolean {
+    const leaderMs = reports.find(({ id }) => id === this.leader?.id)?.serverCallMs;
+    if (!this.isLeader) return leaderMs !== undefined || this.replica.slowness !== undefined;
+    const followers = reports.filter(({ id }) => id !== this.leader?.id);
+    return (
+      leaderMs !== undefined && followers.some(({ serverReadMs = Infinity }) => advantage * serverReadMs <= leaderMs)
+    );
+  }
+
+  private async measureRead(): Promise<void> {
+    const { clock, engine } = this.replica.ports;
+    // The engine reports failures. A member whose reads fail has an obstacle, and so cannot lead.
+    await Promise.allSettled([engine.probeRead?.(() => this.read.sent(clock.now()))]);
+    this.read.ended(clock.now());
+  }
+
+  private async checkFitness(): Promise<void> {
+    const { replica } = this;
+    const unfitReason = await replica.unfitReason();
+    const { kind = 'noLeader' } = replica.obstacle() ?? {};
+    this.canLead = unfitReason === undefined && kind === 'noLeader';
+    this.fitnessCheck.ended(replica.ports.clock.now());
+  }
+
+  /** The leader keeps the followers that call it, and these followers call each other. The rest call only the leader. */
+  private unlistedPeers(now: number): readonly PeerAddress[] {
+    const { leader } = this;
+    const known = [...this.peers.values()].filter(({ receivedAt }) => now - receivedAt < unlistedPeerMemoryMs);
+    if (leader === undefined || this.isLeader) return known.map(({ address }) => address);
+    const chosen = this.peers.get(leader.id)?.report?.peers;
+    if (chosen === undefined) return [leader, ...known.map(({ address }) => address)];
+    return chosen.some(({ id }) => id === this.replica.config.self.id) ? [leader, ...chosen] : [leader];
+  }
+
+  private setPeers(addresses: readonly PeerAddress[]): void {
+    for (const [id, peer] of this.peers) {
+      if (addresses.find((address) => address.id === id)?.url === peer.address.url) continue;
+      peer.channel.close();
+      this.peers.delete(id);
+    }
+    for (const address of addresses) this.addPeer(address);
+  }
+
+  private addPeer({ id, url }: PeerAddress): void {
+    const { config, ports } = this.replica;
+    // Processes that share a URL cannot be told apart, and share their machine's faults.
+    if (id === config.self.id || url === config.self.url || this.peers.has(id)) return;
+    this.peers.set(id, new MeasuredPeer({ id, url }, this.ports.connect({ id, url }), ports.clock));
+  }
+}
+
+/** Whether the leader's calls to the server are slow, or its links to more than one member. */
+function isSlow(leader: string | undefined, { reports }: PlacementView): boolean {
+  const slowLinks = reports.flatMap(({ id: from, peers }) =>
+    peers.flatMap(({ id: to, callMs = 0 }) =>
+      callMs >= slowCallMs && [from, to].includes(leader ?? '') ? [from, to] : [],
+    ),
+  );
+  return (
+    new Set(slowLinks).size > 2 || reports.some(({ id, serverCallMs }) => id === leader && serverCallMs !== undefined)
+  );
+}

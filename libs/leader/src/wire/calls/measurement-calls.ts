@@ -1,0 +1,62 @@
+import type { HttpMemberCalls } from './member-calls.js';
+import {
+  exchangeTimeoutMs,
+  isMeasurements,
+  type Measurements,
+  type MeasurementsReply,
+  type PeerAddress,
+} from './measurements.js';
+
+/** Many firewalls block only new connections, so a connection is replaced after this many calls. */
+const callsPerConnection = 2;
+/** A slower link keeps its connection, because the handshake would double the measured time. */
+const quickMs = 100;
+const silentCodes: ReadonlySet<unknown> = new Set(['UND_ERR_CONNECT_TIMEOUT', 'EHOSTUNREACH', 'ENETUNREACH']);
+
+/** Exchanges measurements with one member, on a connection of its own. */
+export class MeasurementCalls {
+  private calls: HttpMemberCalls | undefined;
+  private callCount = 0;
+
+  constructor(
+    private readonly group: string,
+    private readonly peer: PeerAddress,
+    private readonly connect: () => HttpMemberCalls,
+  ) {}
+
+  /** Never rejects. */
+  async exchange(own: Measurements): Promise<MeasurementsReply> {
+    const sentAt = performance.now();
+    const reply = await this.send(own);
+    const isDue = ++this.callCount >= callsPerConnection && performance.now() - sentAt < quickMs;
+    if (isDue || reply.kind !== 'measurements') this.close();
+    return reply;
+  }
+
+  close(): void {
+    void this.calls?.close();
+    this.calls = undefined;
+    this.callCount = 0;
+  }
+
+  private async send(own: Measurements): Promise<MeasurementsReply> {
+    const route = `/leader/measurements?group=${this.group}`;
+    this.calls ??= this.connect();
+    try {
+      const { status, json } = await this.calls.call(
+        { ...this.peer, priority: 0 },
+        'POST',
+        route,
+        own,
+        exchangeTimeoutMs,
+      );
+      if (status > 500) return { kind: 'failed' };
+      return isMeasurements(json) && json.id === this.peer.id
+        ? { kind: 'measurements', measurements: json }
+        : { kind: 'unsupported' };
+    } catch (error) {
+      const { name, code } = error as NodeJS.ErrnoException;
+      return { kind: name === 'TimeoutError' || silentCodes.has(code) ? 'silent' : 'failed' };
+    }
+  }
+}

@@ -1,0 +1,56 @@
+import { InvalidCallError } from './parse-call.js';
+
+export interface PeerAddress {
+  readonly id: string;
+  readonly url: string;
+}
+
+/** What one member has measured. It is both the request and the response of `POST /leader/measurements`. */
+export interface Measurements extends PeerAddress {
+  /** The members that the sender calls, each with the duration of its latest call if it has one. */
+  readonly peers: readonly (PeerAddress & { readonly callMs?: number | undefined })[];
+  /** The duration of the sender's calls to the log server, including commits. It is set only while they are slow. */
+  readonly serverCallMs?: number | undefined;
+  /** The duration of an empty read from the log server. It is measured only while some calls are slow. */
+  readonly serverReadMs?: number | undefined;
+  /** Whether the sender could serve as leader. It checks that only while the leader is slow. */
+  readonly canLead: boolean;
+}
+
+export type MeasurementsReply =
+  | { readonly kind: 'measurements'; readonly measurements: Measurements }
+  /** Nothing came back. */
+  | { readonly kind: 'silent' }
+  /** The connection was refused or closed, or a proxy could not pass the call on. */
+  | { readonly kind: 'failed' }
+  /** The receiver does not take part, for example because it runs an earlier release. */
+  | { readonly kind: 'unsupported' };
+
+/** The timeout of an exchange. A failed call counts as having taken this long. */
+export const exchangeTimeoutMs = 3000;
+
+/** Unknown fields are accepted, so that a later release can add some. */
+export function isMeasurements(json: unknown): json is Measurements {
+  const { peers, serverCallMs, serverReadMs, canLead } = (json ?? {}) as Partial<Measurements>;
+  return (
+    isAddress(json) &&
+    typeof canLead === 'boolean' &&
+    [serverCallMs, serverReadMs].every(isOptionalDuration) &&
+    Array.isArray(peers) &&
+    peers.every((peer: Measurements['peers'][number]) => isAddress(peer) && isOptionalDuration(peer.callMs))
+  );
+}
+
+export function parseMeasurements(json: unknown): Measurements {
+  if (isMeasurements(json)) return json;
+  throw new InvalidCallError("the body must contain a member's measurements");
+}
+
+function isAddress(json: unknown): boolean {
+  const { id, url } = (json ?? {}) as Partial<PeerAddress>;
+  return typeof id === 'string' && typeof url === 'string' && URL.canParse(url);
+}
+
+function isOptionalDuration(value: unknown): boolean {
+  return value === undefined || (typeof value === 'number' && value >= 0);
+}
