@@ -50,9 +50,9 @@ export class CatalogGroupTransport implements HttpTransport {
       ...(call.signal && { signal: call.signal }),
     };
     try {
-      return await this.options.directory.call(async (leader, attempt) => {
-        const deadlineMs = attempt.deadline - performance.now();
-        const response = await this.transportTo(leader).request({ ...call, deadlineMs, signal: attempt.signal });
+      return await this.options.directory.call(async (leader, { deadline, signal, isRepeat }) => {
+        const deadlineMs = deadline - performance.now();
+        const response = await this.transportTo(leader).request({ ...call, deadlineMs, signal, isRepeat });
         if (response.status === misdirected) throw new NotLeaderError(leader.id, undefined, leader.term);
         return response;
       }, options);

@@ -131,6 +131,30 @@ describe('StreamTransport', () => {
     expect(first).toMatchObject({ status: 201 });
   });
 
+  it('gives up a dead stream whose calls are all abandoned early, and sends no repeated call on it', async () => {
+    const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
+    const peer = new StreamingPeer(() => ({ kind: 'stay_silent' }));
+    const http = new UndiciTransport({ baseUrl: await byHttp.start(), receiver: 'peer' });
+    const transport = new StreamTransport({
+      baseUrl: await peer.start(),
+      receiver: 'peer',
+      self: 'caller',
+      deriveKey,
+      takes: () => true,
+      http,
+    });
+    await ready(transport);
+    const call = { method: 'DELETE', path: '/cache', deadlineMs: 400 } as const;
+
+    const repeated = await transport.request({ ...call, deadlineMs: 20_000, isRepeat: true });
+    for (let count = 0; count < 3 && transport.isReady; count++) await Promise.allSettled([transport.request(call)]);
+    const { isReady } = transport;
+
+    await transport.close();
+    await Promise.all([peer.stop(), byHttp.stop()]);
+    expect([repeated.status, isReady]).toEqual([201, false]);
+  });
+
   it('stops using a stream on which a call timed out: the next call goes over HTTP, and later calls use a new stream', async () => {
     const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
     const peer = new StreamingPeer(({ path }) =>

@@ -48,6 +48,8 @@ export class StreamTransport implements HttpTransport {
   private readonly silence = new AdaptiveTimeout(silenceRange);
   /** Since when calls have been waiting on the stream without any response. */
   private silentSince = 0;
+  /** How long abandoned calls have waited since the last response. Each alone may be too short to reveal a dead stream. */
+  private abandonedMs = 0;
 
   constructor(private readonly options: StreamTransportOptions) {
     const { baseUrl, receiver, self, deriveKey, sendsAtOnce } = options;
@@ -68,7 +70,12 @@ export class StreamTransport implements HttpTransport {
   private route(call: TransportCall): Promise<TransportAnswer> {
     const { takes, http } = this.options;
     const isStreamed =
-      takes(call) && call.deadlineMs > 0 && call.signal?.aborted !== true && this.isReady && !this.isSilent;
+      takes(call) &&
+      call.isRepeat !== true &&
+      call.deadlineMs > 0 &&
+      call.signal?.aborted !== true &&
+      this.isReady &&
+      !this.isSilent;
     return isStreamed ? this.send(call) : http.request(call);
   }
 
@@ -87,7 +94,7 @@ export class StreamTransport implements HttpTransport {
     const { http, receiver } = this.options;
     const target = { method, path, receiver };
     const startedAt = performance.now();
-    if (this.stream.inFlight === 0) this.silentSince = startedAt;
+    if (this.stream.inFlight === 0) this.silentSince = startedAt - this.abandonedMs;
     return new Promise((resolve, reject) => {
       const settled = (): void => {
         forget();
@@ -98,6 +105,7 @@ export class StreamTransport implements HttpTransport {
         const { isSilent } = this;
         this.stream.cancel(id);
         reject(error);
+        this.abandonedMs = isSilent ? 0 : performance.now() - this.silentSince;
         if (isSilent) this.stream.giveUp(error);
       };
       const abort = (): void => giveUp(new CallAbortedError(target, { definite: false, cause: signal?.reason }));
@@ -110,6 +118,7 @@ export class StreamTransport implements HttpTransport {
         answered: (head, response) => {
           settled();
           this.silentSince = performance.now();
+          this.abandonedMs = 0;
           this.silence.responded(this.silentSince - startedAt);
           const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
           if (status !== notServed) resolve({ status, headers: responseHeaders, body: response });

@@ -10,6 +10,8 @@ export interface CallOptions {
   /** The time limit for the whole call, including the response, in ms from now. Default 5000. */
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
+  /** Whether the call repeats a late one, and so should use a new connection. */
+  readonly isRepeat?: boolean;
   /** Additional request headers, with lower-case names. */
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -21,8 +23,8 @@ export interface Exchanged {
 }
 
 /** Requests all response fields. Without `Log-Version`, a service omits the fields that older callers reject. */
-export function withAllFields({ deadlineMs, signal, headers }: CallOptions): CallOptions {
-  return { deadlineMs, signal, headers: { [headerNames.logVersion]: String(logVersionMax), ...headers } };
+export function withAllFields({ deadlineMs, signal, isRepeat, headers }: CallOptions): CallOptions {
+  return { deadlineMs, signal, isRepeat, headers: { [headerNames.logVersion]: String(logVersionMax), ...headers } };
 }
 
 const jsonHeaders = { 'content-type': 'application/json' } as const;
@@ -58,6 +60,7 @@ export class CallSender {
       body,
       deadlineMs: options.deadlineMs ?? callDeadlineMsDefault,
       signal: options.signal,
+      isRepeat: options.isRepeat,
     });
     return { response, target: { method, path, receiver: this.receiver } };
   }

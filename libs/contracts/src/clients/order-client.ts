@@ -20,6 +20,8 @@ export interface OrderToPlace extends OrderRequest {
   /** The time limit for placing the order, in ms from now. `OrderClient` also sends it to the replica. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
+  /** See `CallOptions.isRepeat`. */
+  readonly isRepeat?: boolean;
 }
 
 export type OrderResult =
@@ -43,7 +45,7 @@ export class OrderClient {
   }
 
   async placeOrder(order: OrderToPlace): Promise<PlaceOrderResult> {
-    const { key, deadlineMs, signal } = order;
+    const { key, deadlineMs, signal, isRepeat } = order;
     const headers = {
       [headerNames.idempotencyKey]: key,
       [headerNames.deadlineMs]: String(Math.max(0, Math.floor(deadlineMs))),
@@ -51,7 +53,7 @@ export class OrderClient {
     const { response, target } = await this.sender.post(
       orderRoutes.orders,
       contentOf(order),
-      withAllFields({ headers, deadlineMs, signal }),
+      withAllFields({ headers, deadlineMs, signal, isRepeat }),
     );
     if (response.status === 200) {
       return readPlaced(readMessage(OrderPlacedView, response, target), response.headers);

@@ -50,6 +50,8 @@ const keepAliveMs = 60_000;
 export class AxiosTransport implements HttpTransport {
   private readonly protocol: typeof http | typeof https;
   private readonly agent: http.Agent;
+  /** Opens a connection for each call. The dead connections of `agent` may occupy all its places. */
+  private readonly repeatAgent: http.Agent;
   private readonly origin: string;
   private readonly answerBytesMax: number;
   private readonly inFlight = new Set<AbortController>();
@@ -62,13 +64,9 @@ export class AxiosTransport implements HttpTransport {
     this.origin = originOf(options.baseUrl);
     this.answerBytesMax = options.answerBytesMax ?? responseBytesMaxDefault;
     this.protocol = this.origin.startsWith('https:') ? https : http;
-    const maxSockets = options.connections ?? 16;
-    this.agent = new this.protocol.Agent({
-      keepAlive: true,
-      maxSockets,
-      timeout: keepAliveMs,
-      ...(options.lookup && { lookup: options.lookup }),
-    });
+    const pool = { maxSockets: options.connections ?? 16, ...(options.lookup && { lookup: options.lookup }) };
+    this.agent = new this.protocol.Agent({ ...pool, keepAlive: true, timeout: keepAliveMs });
+    this.repeatAgent = new this.protocol.Agent(pool);
   }
 
   async request(call: TransportCall): Promise<TransportAnswer> {
@@ -87,11 +85,16 @@ export class AxiosTransport implements HttpTransport {
     call.signal?.addEventListener('abort', onAbort, { once: true });
     this.inFlight.add(abort);
     const exchange: Exchange = { signal: abort.signal, isUnsent: false };
+    if (call.isRepeat === true) this.closeIdleConnections();
     try {
       const reply = await this.send(call, prepareCall(call, this.options), exchange);
       const retry = reply.status === 401 ? prepareRetry(call, this.options, reply.headers) : undefined;
-      return retry === undefined ? reply : await this.send(call, retry, exchange);
+      const last = retry === undefined ? reply : await this.send(call, retry, exchange);
+      // Signatures name their receiver, so this is how another process at the peer's address responds.
+      if (last.status === 401) this.closeIdleConnections();
+      return last;
     } catch (cause) {
+      if (reason === 'deadline') this.closeIdleConnections();
       throw this.errorOf(target, call, reason, { definite: exchange.isUnsent, cause });
     } finally {
       this.inFlight.delete(abort);
@@ -104,6 +107,12 @@ export class AxiosTransport implements HttpTransport {
     this.isClosed = true;
     for (const abort of this.inFlight) abort.abort();
     this.agent.destroy();
+    this.repeatAgent.destroy();
+  }
+
+  /** If one connection is dead or leads to another process, the others probably do the same. */
+  private closeIdleConnections(): void {
+    for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
   }
 
   private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
@@ -129,6 +138,7 @@ export class AxiosTransport implements HttpTransport {
   }
 
   private configOf(call: TransportCall, { body, headers }: PreparedCall, exchange: Exchange): AxiosRequestConfig {
+    const agent = call.isRepeat === true ? this.repeatAgent : this.agent;
     return {
       method: call.method,
       url: this.origin + call.path,
@@ -146,8 +156,8 @@ export class AxiosTransport implements HttpTransport {
       maxBodyLength: Infinity,
       decompress: false,
       proxy: false,
-      httpAgent: this.agent,
-      httpsAgent: this.agent,
+      httpAgent: agent,
+      httpsAgent: agent,
       transport: {
         request: (options: http.RequestOptions, onResponse: (response: http.IncomingMessage) => void) =>
           noteConnection(this.protocol.request(options, onResponse), exchange),

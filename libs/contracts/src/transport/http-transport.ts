@@ -9,6 +9,8 @@ export interface TransportCall {
   readonly deadlineMs: number;
   /** Aborts the call before its deadline. */
   readonly signal?: AbortSignal;
+  /** Whether the call repeats a late one. The services' transports then use a new connection. */
+  readonly isRepeat?: boolean;
 }
 
 /** A complete response with any status. */

@@ -109,6 +109,7 @@ export async function runAttempt<T>(
           signal: controller.signal,
           deadline,
           number: ordinal,
+          isRepeat: ordinal > number,
           get indeterminateBefore(): boolean {
             assumesNoOtherEffect = !indeterminateBefore && !isRepeated;
             return !assumesNoOtherEffect;

@@ -121,6 +121,11 @@ export interface Attempt {
   /** The number of this attempt, starting at 1. */
   readonly number: number;
   /**
+   * Whether this attempt starts alongside a late one. Send it on a new connection, because a firewall may have
+   * forgotten all open ones.
+   */
+  readonly isRepeat?: boolean;
+  /**
    * Whether another attempt may have had an effect. If so, a rejection of this attempt does not prove that the call had
    * no effect. Read it after the response has arrived: an attempt that has read `false` is abandoned when a second
    * attempt starts.

@@ -38,7 +38,8 @@ const resolvers = new Map<string, HostResolver>();
  * The `lookup` option for connections between members. A silent name server delays each lookup by seconds, which is
  * longer than a connection attempt lasts, and abandoned lookups would fill Node's thread pool. Connections therefore
  * share one lookup, and its result serves later attempts while the resolver is late. An outdated address is safe,
- * because each call names its receiver.
+ * because each call names its receiver. A response from another process closes the connection, and the next one starts
+ * another lookup.
  */
 export const lookUpHost: LookupFunction = (hostname, { all, ...options }, callback) => {
   const key = `${hostname} ${options.family ?? 0} ${options.hints ?? 0}`;

@@ -42,10 +42,14 @@ export class LookUpOrder {
     }
   }
 
-  private async query(number: OrderNumber, leader: Leader, { deadline, signal }: Attempt): Promise<FoundOrder> {
+  private async query(
+    number: OrderNumber,
+    leader: Leader,
+    { deadline, signal, isRepeat }: Attempt,
+  ): Promise<FoundOrder> {
     const response = await this.group
       .replica(leader)
-      .getOrder(number, { deadlineMs: deadline - performance.now(), signal });
+      .getOrder(number, { deadlineMs: deadline - performance.now(), signal, isRepeat });
     switch (response.kind) {
       case 'order':
       case 'absent':

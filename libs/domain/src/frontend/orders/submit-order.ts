@@ -77,10 +77,10 @@ export class SubmitOrder {
   }
 
   private async attempt(request: OrderRequest, leader: Leader, attempt: Attempt): Promise<OrderOutcome> {
-    const { deadline, signal } = attempt;
+    const { deadline, signal, isRepeat } = attempt;
     const response = await this.group
       .replica(leader)
-      .placeOrder({ deadlineMs: deadline - performance.now(), signal, ...request });
+      .placeOrder({ deadlineMs: deadline - performance.now(), signal, isRepeat, ...request });
     // Read this only now, because a second attempt may have started during the wait.
     const { indeterminateBefore } = attempt;
     const verdict = judgeResponse(response, indeterminateBefore);

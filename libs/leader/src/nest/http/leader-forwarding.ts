@@ -7,7 +7,7 @@ import { inSpan, sendInTrace } from '../../primitives/tracing.js';
 import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
 import { toHttp } from './leader-error-response.js';
-import { type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
+import { discardConnections, type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
 import { problemException } from './problem-details.js';
 
 /** The error codes of undici and the operating system which mean that the request was never sent. */
@@ -70,10 +70,12 @@ async function relay(
       }),
     );
   } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'UND_ERR_HEADERS_TIMEOUT') discardConnections(route);
     if (neverArrived.has(String((cause as NodeJS.ErrnoException).code)))
       throw toHttp(new NoLeaderError(member.group, performance.now() - started, { cause }));
     throw unknownOutcome(route.leader, cause);
   }
+  if (response.statusCode === 421) discardConnections(route);
   outgoing.writeHead(response.statusCode, endToEnd(response.headers));
   // Send the headers now, because the first server-sent event may come much later.
   outgoing.flushHeaders();

@@ -21,7 +21,15 @@ const electionWaitMsMax = 2000;
 const callsInElection = 5;
 
 /** The global dispatcher is not used, because it may send requests and their credentials through an outbound proxy. */
-const direct = new Agent();
+let direct = new Agent();
+
+/** Makes later requests use new connections, after one on this route was dead or led to another member. */
+export function discardConnections({ dispatcher }: LeaderRoute): void {
+  if (dispatcher !== direct) return;
+  direct = new Agent();
+  // Requests that already have their route are sent first, and `close` lets them finish.
+  setImmediate(() => void dispatcher.close());
+}
 
 export interface ForwardingMember {
   readonly group: string;

@@ -6,7 +6,7 @@ import { splitMemberUrl } from '../../primitives/member-rules.js';
 import { sendInBackground, sendInTrace } from '../../primitives/tracing.js';
 import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
 import { groupHeader } from '../group-id/introduction.js';
-import { type MemberRejections, summarizeBody } from '../transport/member-rejections.js';
+import { type MemberRejections, summarizeBody, wrongReceiverStatuses } from '../transport/member-rejections.js';
 import { type MemberReply, parseMemberStatus } from './member-status.js';
 import { parseJson } from '../../primitives/parse-json.js';
 
@@ -57,6 +57,8 @@ const responseBytesMaxDefault = 64 * 1024;
 /** Sends `GET /leader/status`, `POST /leader/nominations` and `POST /leader/hints` over keep-alive connections. */
 export class HttpMemberCalls implements MemberCalls {
   private readonly pools = new Map<string, Pool>();
+  /** Discarded pools that still have requests in flight. */
+  private readonly draining = new Set<Pool>();
 
   /**
    * @param introduction - Returns the `x-leader-group` header, which describes the caller's group, or undefined to omit
@@ -81,6 +83,7 @@ export class HttpMemberCalls implements MemberCalls {
         this.rejections?.responded(member.id);
         return { kind: 'status', status: parsed };
       }
+      this.discard(member);
       this.rejections?.refused({ member: member.id, url: member.url + path, status, response: summarizeBody(text) });
       return { kind: 'silent', why: rejectionIn(status, json, `a body that is not the status of ${member.id}`) };
     } catch (error) {
@@ -96,6 +99,7 @@ export class HttpMemberCalls implements MemberCalls {
     const { id, fit, hasJobs } = (json ?? {}) as Readonly<Record<string, unknown>>;
     if (status === 200 && id === member.id && typeof fit === 'boolean')
       return fit && !(needs.jobs && hasJobs === false);
+    this.discard(member);
     throw new Error(rejectionIn(status, json, `a body that is not the fitness of ${member.id}`));
   }
 
@@ -131,7 +135,7 @@ export class HttpMemberCalls implements MemberCalls {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.pools.values()].map((pool) => pool.destroy()));
+    await Promise.all([...this.pools.values(), ...this.draining].map((pool) => pool.destroy()));
   }
 
   /** The number of members for which a connection pool exists. */
@@ -167,22 +171,40 @@ export class HttpMemberCalls implements MemberCalls {
         }),
       );
     const call = { method, path, receiver: member.id, body: body ?? new Uint8Array() };
-    let response = await send(signatureOf(this.auth, call));
-    let text = await response.body.text();
-    const signature = response.statusCode === 401 && signatureAfterRejection(this.auth, call, response.headers);
-    if (signature) {
-      response = await send(signature);
-      text = await response.body.text();
+    const pool = this.pool(member);
+    try {
+      let response = await send(signatureOf(this.auth, call));
+      let text = await response.body.text();
+      const signature = response.statusCode === 401 && signatureAfterRejection(this.auth, call, response.headers);
+      if (signature) {
+        response = await send(signature);
+        text = await response.body.text();
+      }
+      if (wrongReceiverStatuses.has(response.statusCode)) this.discard(member, pool);
+      return { status: response.statusCode, json: parseJson(text), text };
+    } catch (error) {
+      if (signal.aborted) this.discard(member, pool);
+      throw error;
     }
-    return { status: response.statusCode, json: parseJson(text), text };
   }
 
-  private pool({ id, url }: MemberOptions): Pool {
-    const key = `${id} ${url}`;
+  /**
+   * Makes later calls use new connections, which resolve the member's name again. If one connection is dead or leads to
+   * another process, the others probably do the same.
+   */
+  private discard(member: MemberOptions, pool = this.pools.get(keyOf(member))): void {
+    if (pool === undefined || pool.destroyed || pool !== this.pools.get(keyOf(member))) return;
+    this.pools.delete(keyOf(member));
+    this.draining.add(pool);
+    pool.close(() => this.draining.delete(pool));
+  }
+
+  private pool(member: MemberOptions): Pool {
+    const key = keyOf(member);
     const existing = this.pools.get(key);
     const pool =
       existing ??
-      new Pool(splitMemberUrl(url).origin, {
+      new Pool(splitMemberUrl(member.url).origin, {
         connections: connectionsPerMember,
         pipelining: 1,
         connectTimeout: 1000,
@@ -201,6 +223,10 @@ export class HttpMemberCalls implements MemberCalls {
     }
     return pool;
   }
+}
+
+function keyOf({ id, url }: MemberOptions): string {
+  return `${id} ${url}`;
 }
 
 /**

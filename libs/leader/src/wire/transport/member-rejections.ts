@@ -59,3 +59,6 @@ export function summarizeBody(text: string): string {
     .trim()
     .slice(0, 200);
 }
+
+/** The statuses with which a process that has taken over a member's address rejects calls to that member. */
+export const wrongReceiverStatuses: ReadonlySet<number> = new Set([401, 403, 404, 421]);

@@ -2,6 +2,7 @@ import { Client, type Dispatcher } from 'undici/index.js';
 import type { CallHeaders } from '../signing/call-authenticator.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
 import { sendInBackground } from '../../primitives/tracing.js';
+import { wrongReceiverStatuses } from './member-rejections.js';
 
 export interface LaneOptions {
   readonly baseUrl: string;
@@ -78,11 +79,16 @@ export class PeerLane {
   giveUpWhenStuck(timeoutMs: number = this.options.requestTimeoutMs): boolean {
     const oldest = this.sentAt[0];
     if (oldest === undefined || this.options.now() - oldest < timeoutMs) return false;
-    const stuck = this.client;
+    this.reconnect(new Error(`no response within ${timeoutMs} ms`));
+    return true;
+  }
+
+  /** Fails the requests in flight. The next `post` opens a new connection, and resolves the peer's name again. */
+  private reconnect(why: Error): void {
+    const abandoned = this.client;
     this.client = this.connect();
     this.sentAt = [];
-    stuck.destroy(new Error(`no response within ${timeoutMs} ms`)).catch(ignoreClosing);
-    return true;
+    abandoned.destroy(why).catch(ignoreClosing);
   }
 
   private send(request: LaneRequest): void {
@@ -98,6 +104,17 @@ export class PeerLane {
       if (status !== 401) this.latestSinceRejection = 0;
       else if (this.resend(request, response)) return;
       reply.answered(status, bytes, response);
+      // A 401 for a request that was overtaken is only the peer's challenge.
+      if (
+        !wrongReceiverStatuses.has(status) ||
+        (status === 401 && request.number < this.latestSinceRejection && !request.isRepeated)
+      )
+        return;
+      // undici is still handling the response.
+      queueMicrotask(() => {
+        if (client === this.client && !client.destroyed)
+          this.reconnect(new Error(`an earlier request received ${status}`));
+      });
     };
     const failed = (error: Error): void => {
       markCompleted();
