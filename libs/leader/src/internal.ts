@@ -24,3 +24,4 @@ export type { HostedCall, StreamService } from './wire/stream/hosted-stream.js';
 export { StreamCaller, type StreamCallerOptions, type StreamReply } from './wire/stream/stream-caller.js';
 export { StreamHost } from './wire/stream/stream-host.js';
 export type { PeerReceiver } from './wire/transport/peer-transport.js';
+export type { MemberDelays } from './nest/hosting/member-delays.js';

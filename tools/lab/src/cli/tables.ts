@@ -65,6 +65,7 @@ export function statusTable(report: StatusReport): string {
       ({ name, roundTripMs, to }) =>
         `${name} is slow: a round trip to ${to} takes ${roundTripMs} ms (docs/store/runbook.md#a-member-is-slow).`,
     ),
+    ...(report.impaired ?? []).map(({ message }) => `${message} (docs/store/runbook.md#a-member-is-slow).`),
     ...(ordersUnknown === undefined ? [] : [`It is not known whether orders are accepted: ${ordersUnknown}.`]),
     ...(ordersRefused === undefined ? [] : [`Orders are refused: ${ordersRefused}.`]),
     ...writeBlockerLines(services.filter(({ storage }) => storage !== 'missing')),

@@ -58,7 +58,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
   ]);
   if (response?.kind !== 'audit') return { ...unobserved, ...status };
   const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = response.audit;
-  const { obstacle = null, logVersion = null, storage, groupId, origin, sharesLog, roundTripsMs } = status;
+  const { obstacle = null, logVersion = null, storage, groupId, origin, sharesLog, roundTripsMs, delays } = status;
   return {
     role,
     term,
@@ -74,6 +74,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
     ...(origin && { origin }),
     ...(sharesLog && { sharesLog }),
     ...(roundTripsMs && { roundTripsMs }),
+    ...(delays && { delays }),
   };
 }
 
@@ -99,6 +100,7 @@ export async function leaderStatus(
   const text = (name: string): string | null => (typeof fields[name] === 'string' ? fields[name] : null);
   const [storage, groupId, origin] = [text('storage'), text('groupId'), text('origin')];
   const roundTripsMs = fields['roundTripsMs'] as Observation['roundTripsMs'];
+  const delays = fields['delays'] as Observation['delays'];
   return {
     role: text('role'),
     term: number('term'),
@@ -113,6 +115,7 @@ export async function leaderStatus(
     ...(groupId === null && origin !== null && { origin }),
     ...(fields['sharesLog'] === true && { sharesLog: true }),
     ...(roundTripsMs && { roundTripsMs }),
+    ...(delays && { delays }),
   };
 }
 

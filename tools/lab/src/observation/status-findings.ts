@@ -1,12 +1,13 @@
 import { findEarlierRelease } from './earlier-release.js';
+import { findImpairedMembers } from './impaired-members.js';
 import { withOrderAvailability } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
 import { findSlowMembers } from './slow-members.js';
 import type { StatusReport } from './status-report.js';
 
 /**
- * Adds to a status report whether orders can be placed, which members are slow, and whether a release before 0.2.0 has
- * stored orders. These need further requests. Never rejects.
+ * Adds to a status report whether orders can be placed, which members are slow or impaired, and whether a release before
+ * 0.2.0 has stored orders. Most of these need further requests. Never rejects.
  */
 export async function withFindings(report: StatusReport, peer: (name: string) => ServicePeer): Promise<StatusReport> {
   const [availability, release, slow] = await Promise.all([
@@ -14,5 +15,5 @@ export async function withFindings(report: StatusReport, peer: (name: string) =>
     findEarlierRelease(report, peer),
     findSlowMembers(report, peer),
   ]);
-  return { ...availability, ...release, ...slow };
+  return { ...availability, ...release, ...slow, ...findImpairedMembers(report) };
 }

@@ -1,3 +1,4 @@
+import type { MemberDelays } from '@quorumkit/leader/internal';
 import type { Cut } from '../network/link-table.js';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
@@ -29,6 +30,8 @@ export interface Observation {
   readonly reachesLeader?: boolean;
   /** On a leader, the round-trip time of its heartbeats to each follower, in ms. */
   readonly roundTripsMs?: Readonly<Record<string, number>>;
+  /** The delays that the process has measured, if any. */
+  readonly delays?: MemberDelays;
   /** Present when the process is reachable but rejects the lab's requests. */
   readonly rejection?: Rejection;
 }
@@ -50,6 +53,13 @@ export interface SlowMember {
   readonly to: string;
 }
 
+/** A member that runs, but whose machine has a fault. */
+export interface ImpairedMember {
+  readonly name: string;
+  /** Describes the fault and its remedy. */
+  readonly message: string;
+}
+
 /** The result of the `lab status` command. */
 export interface StatusReport {
   /** The order replica that leads; null while there is none. */
@@ -65,6 +75,8 @@ export interface StatusReport {
   readonly ordersUnknown?: string;
   /** The members behind slow links. Absent if there are none. */
   readonly slow?: readonly SlowMember[];
+  /** Absent if no member is impaired. */
+  readonly impaired?: readonly ImpairedMember[];
   /** Whether a release before 0.2.0 has stored orders in the store. Absent if that is not known. */
   readonly hasEarlierRelease?: boolean;
   /**
