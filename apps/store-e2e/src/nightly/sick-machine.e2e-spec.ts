@@ -29,9 +29,9 @@ const relay = `
   }).listen(5432, '${addressOf(spare)}');
   process.on('disconnect', () => process.exit());`;
 
-function machinesNamedIn({ services, slow = [], impaired = [] }: StatusReport): number[] {
+function machinesNamedIn({ services, impaired = [] }: StatusReport): number[] {
   const down = services.filter(({ state, obstacle }) => state !== 'running' || obstacle !== null);
-  return [...new Set([...down, ...slow, ...impaired].map(({ name }) => Number(name.at(-1))))];
+  return [...new Set([...down, ...impaired].map(({ name }) => Number(name.at(-1))))];
 }
 
 const isPossible = hasPostgres && (await canCreateNamespaces());
