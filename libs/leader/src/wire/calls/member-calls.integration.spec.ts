@@ -82,7 +82,7 @@ describe('HttpMemberCalls, the HTTP client that queries the members of a group',
 
     for (let number = 1; number <= 200; number++) {
       expect((await request('a')).kind).toBe('status');
-      await request(`other-${number}`);
+      await calls.hint({ id: `other-${number}`, url, priority: 1 }, {}, 5000);
     }
 
     expect(calls.peers).toBe(64);

@@ -88,7 +88,8 @@ export class PeerLane {
     const abandoned = this.client;
     this.client = this.connect();
     this.sentAt = [];
-    abandoned.destroy(why).catch(ignoreClosing);
+    // undici may still be handling a response.
+    queueMicrotask(() => void abandoned.destroy(why).catch(ignoreClosing));
   }
 
   private send(request: LaneRequest): void {
@@ -103,18 +104,11 @@ export class PeerLane {
       markCompleted();
       if (status !== 401) this.latestSinceRejection = 0;
       else if (this.resend(request, response)) return;
-      reply.answered(status, bytes, response);
       // A 401 for a request that was overtaken is only the peer's challenge.
-      if (
-        !wrongReceiverStatuses.has(status) ||
-        (status === 401 && request.number < this.latestSinceRejection && !request.isRepeated)
-      )
-        return;
-      // undici is still handling the response.
-      queueMicrotask(() => {
-        if (client === this.client && !client.destroyed)
-          this.reconnect(new Error(`an earlier request received ${status}`));
-      });
+      const isChallenge = status === 401 && !request.isRepeated && request.number < this.latestSinceRejection;
+      if (wrongReceiverStatuses.has(status) && !isChallenge && client === this.client)
+        this.reconnect(new Error(`an earlier request received ${status}`));
+      reply.answered(status, bytes, response);
     };
     const failed = (error: Error): void => {
       markCompleted();
