@@ -128,7 +128,7 @@ Roles for --column:
 File format:
   Encoding   UTF-8 or UTF-16, with or without a byte-order mark; a code page is detected if only
              one reading is plausible
-  Separator  comma, semicolon, tab, or the one that a first line sep=… names; any line endings
+  Separator  comma, semicolon, tab, |, or the one that a first line sep=… names; any line endings
   Header     in one of the first 20 rows, in any order and letter case
   Numbers    decimal point or comma, thousands separators, one currency sign or code; 1.000 is read
              like the other numbers
