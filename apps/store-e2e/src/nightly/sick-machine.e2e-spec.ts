@@ -52,6 +52,12 @@ const isPossible = hasPostgres && (await canCreateNamespaces());
     }
     for (const machine of machines) await store.start(machine);
     await store.untilServing(machines);
+    // A toy that sells out would count as a failure.
+    for (const toy of ['tux', 'fox', 'whale'])
+      await store.shell(
+        1,
+        `node tools/lab/dist/main.js toys set ${toy} --quantity 1000000 --env /etc/toystore/store.env`,
+      );
   });
 
   afterAll(async () => {

@@ -2,6 +2,7 @@ import { type Dispatcher, Pool } from 'undici/index.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
+import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import { sendInBackground, sendInTrace } from '../../primitives/tracing.js';
 import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
@@ -208,7 +209,7 @@ export class HttpMemberCalls implements MemberCalls {
         connections: connectionsPerMember,
         pipelining: 1,
         connectTimeout: 1000,
-        connect: { lookup: lookUpHost },
+        connect: { lookup: lookUpHost, keepAliveInitialDelay: keepAliveDelayMs },
         keepAliveTimeout: 60_000,
         maxResponseSize: this.responseBytesMax,
       });

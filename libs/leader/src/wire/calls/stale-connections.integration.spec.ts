@@ -1,7 +1,10 @@
+import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { listenOnLoopback } from '../../../test/loopback.js';
+import { ManualClock } from '../../testing/manual-clock.js';
+import { HttpPeerTransport } from '../transport/http-peer-transport.js';
 import { PeerLane } from '../transport/peer-lane.js';
 import { HttpMemberCalls } from './member-calls.js';
 
@@ -43,6 +46,38 @@ describe('calls to a member', () => {
 });
 
 describe('Raft messages over HTTP', () => {
+  it('send an append on a new connection after a heartbeat has timed out', async () => {
+    const member = await startMember();
+    const clock = new ManualClock();
+    const transport = new HttpPeerTransport({
+      group: 'g',
+      self: 'b',
+      members: [member],
+      auth: 'none',
+      clock,
+      bootId: 'boot',
+    });
+    closing.unshift(() => transport.close());
+    // The server's responses are not Raft messages, so each one is reported as dropped.
+    const dropped = new EventEmitter();
+    transport.open({
+      message: () => undefined,
+      peerGone: () => undefined,
+      dropped: ({ messageKind }) => dropped.emit(messageKind),
+    });
+    const fields = { requestId: 1, term: 1, commitIndex: 0, prevLogIndex: 0, prevLogTerm: 0, entries: [] };
+    const send = (kind: string) => transport.send({ from: 'b', to: 'a', message: { kind, ...fields } } as never);
+    const exchange = (kind: string) => (send(kind), once(dropped, kind));
+    await Promise.all([exchange('heartbeatRequest'), exchange('appendRequest')]);
+    member.spoil('silent');
+    send('heartbeatRequest');
+    await clock.advance(1000);
+
+    await exchange('appendRequest');
+
+    expect([...member.sockets.values()]).toContain(undefined);
+  });
+
   it.each([
     [401, 200],
     [403, 200],

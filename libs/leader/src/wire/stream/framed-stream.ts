@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import type { Socket } from 'node:net';
 import { BatchReader, encodeBatch, type Frame, frameSize, StreamBrokenError } from './frame-batch.js';
 import { FrameMac } from './frame-mac.js';
@@ -112,5 +113,5 @@ export function prepareSocket(socket: Duplex): void {
   const { setTimeout, setNoDelay, setKeepAlive } = socket as Partial<Socket>;
   setTimeout?.call(socket, 0);
   setNoDelay?.call(socket, true);
-  setKeepAlive?.call(socket, true, 30_000);
+  setKeepAlive?.call(socket, true, keepAliveDelayMs);
 }

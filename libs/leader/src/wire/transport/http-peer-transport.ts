@@ -263,7 +263,7 @@ export class HttpPeerTransport implements PeerTransport {
   }
 
   private sendRequest(peer: Peer, envelope: Envelope, message: RequestMessage): void {
-    peer.control.giveUpWhenStuck();
+    if (peer.control.giveUpWhenStuck()) peer.data.reconnectIfIdle();
     peer.data.giveUpWhenStuck();
     if (message.kind === 'appendRequest' || message.kind === 'snapshotRequest') {
       if (peer.data.isFull) this.drop(envelope, 'the limit of in-flight appends is reached');

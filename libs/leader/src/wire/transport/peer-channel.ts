@@ -81,13 +81,27 @@ export class PeerChannel {
     });
   }
 
-  /** Abandons the HTTP connection or the stream if its oldest request has timed out. */
-  giveUpWhenStuck(): void {
+  /** Abandons the HTTP connection or the stream if its oldest request has timed out. Returns whether it did. */
+  giveUpWhenStuck(): boolean {
     const timeoutMs = this.timeout.ms;
     const [oldest] = this.sentAt;
     const isStreamStuck = oldest !== undefined && this.options.now() - oldest.at >= timeoutMs;
-    if (this.lane.giveUpWhenStuck(timeoutMs) || isStreamStuck) this.timeout.expired(timeoutMs);
-    if (isStreamStuck) this.stream?.giveUp(new Error(`no response within ${timeoutMs} ms`));
+    if (!this.lane.giveUpWhenStuck(timeoutMs) && !isStreamStuck) return false;
+    this.timeout.expired(timeoutMs);
+    if (!isStreamStuck) return true;
+    const why = new Error(`no response within ${timeoutMs} ms`);
+    // The next message falls back to the HTTP connection, which is at least as old as the stream.
+    this.lane.reconnect(why);
+    this.stream?.giveUp(why);
+    return true;
+  }
+
+  /** Replaces the connections unless they are in use, because another connection to the same peer was dead. */
+  reconnectIfIdle(): void {
+    if (this.inFlight > 0) return;
+    const why = new Error('another connection to the peer timed out');
+    this.lane.reconnect(why);
+    this.stream?.giveUp(why);
   }
 
   async close(): Promise<void> {

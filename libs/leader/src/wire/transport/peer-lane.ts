@@ -1,6 +1,7 @@
 import { Client, type Dispatcher } from 'undici/index.js';
 import type { CallHeaders } from '../signing/call-authenticator.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
+import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import { sendInBackground } from '../../primitives/tracing.js';
 import { wrongReceiverStatuses } from './member-rejections.js';
 
@@ -84,7 +85,7 @@ export class PeerLane {
   }
 
   /** Fails the requests in flight. The next `post` opens a new connection, and resolves the peer's name again. */
-  private reconnect(why: Error): void {
+  reconnect(why: Error): void {
     const abandoned = this.client;
     this.client = this.connect();
     this.sentAt = [];
@@ -137,7 +138,7 @@ export class PeerLane {
     return new Client(baseUrl, {
       pipelining: inFlightMax,
       connectTimeout: connectTimeoutMs,
-      connect: { lookup: lookUpHost },
+      connect: { lookup: lookUpHost, keepAliveInitialDelay: keepAliveDelayMs },
       headersTimeout: 0,
       bodyTimeout: 0,
       keepAliveTimeout: 60_000,
