@@ -1,9 +1,13 @@
+const recentCallsMax = 12;
+/** One call in this many may be slow by accident. */
+const callsPerOutlier = 6;
+
 /** Times a repeated call, of which at most one is in flight. */
 export class CallTimer {
   private isRunning = false;
   private beganAt = -Infinity;
   private sentAt: number | undefined;
-  private lastMs: number | undefined;
+  private recentMs: readonly number[] = [];
 
   /** Returns whether the next call is due, and if so counts it as running. */
   begin(now: number, intervalMs: number): boolean {
@@ -19,13 +23,14 @@ export class CallTimer {
 
   /** @param msMin - The least duration with which the call counts. */
   ended(now: number, msMin = 0): void {
-    this.lastMs = this.sentAt === undefined ? undefined : Math.max(msMin, now - this.sentAt);
+    if (this.sentAt === undefined) this.forget();
+    else this.recentMs = [...this.recentMs, Math.max(msMin, now - this.sentAt)].slice(-recentCallsMax);
     this.isRunning = false;
     this.sentAt = undefined;
   }
 
   forget(): void {
-    this.lastMs = undefined;
+    this.recentMs = [];
     this.sentAt = undefined;
   }
 
@@ -35,7 +40,15 @@ export class CallTimer {
    */
   ms(now: number, slowMs: number): number | undefined {
     const waitedMs = now - (this.sentAt ?? now);
-    if (this.lastMs === undefined && waitedMs < slowMs) return undefined;
-    return Math.round(Math.max(this.lastMs ?? 0, waitedMs));
+    const lastMs = this.recentMs.at(-1);
+    if (lastMs === undefined && waitedMs < slowMs) return undefined;
+    return Math.round(Math.max(lastMs ?? 0, waitedMs));
+  }
+
+  /** Like `ms`, but low only if nearly all recent calls were quick too. */
+  reliableMs(now: number, slowMs: number): number | undefined {
+    const ms = this.ms(now, slowMs);
+    const usualMs = [...this.recentMs].sort((a, b) => b - a)[Math.floor(this.recentMs.length / callsPerOutlier)];
+    return ms === undefined ? undefined : Math.max(ms, Math.round(usualMs ?? 0));
   }
 }

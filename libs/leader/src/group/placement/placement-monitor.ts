@@ -68,12 +68,14 @@ export class PlacementMonitor {
 
   own(): Measurements {
     const { config, slowness, ports } = this.replica;
+    const now = ports.clock.now();
     return {
       id: config.self.id,
       url: config.self.url,
       peers: [...this.peers.values()].map(({ address, callMs }) => ({ ...address, callMs })),
       serverCallMs: slowness?.callMs,
-      serverReadMs: this.read.ms(ports.clock.now(), slowReadMs),
+      // Behind a busy pooler, the latest read of some follower is often quick by chance.
+      serverReadMs: this.isLeader ? this.read.ms(now, slowReadMs) : this.read.reliableMs(now, slowReadMs),
       canLead: this.canLead,
     };
   }
