@@ -15,11 +15,22 @@ export interface PlacementView {
   readonly busyMs: number;
 }
 
-/** Returns the members that a majority reaches quickly, while the same majority reaches `id` slowly or not at all. */
-export function betterConnected(id: string, { reports, memberCount, busyMs }: PlacementView): readonly Measurements[] {
+/**
+ * Returns the members that a majority reaches quickly, while the same majority reaches `id` slowly or not at all.
+ *
+ * @param only - Considers only the calls to `id`, or only its own calls.
+ */
+export function betterConnected(
+  id: string,
+  { reports, memberCount, busyMs }: PlacementView,
+  only?: 'inbound' | 'outbound',
+): readonly Measurements[] {
   const callMs = (from: string, to: string): number | undefined =>
     reports.find((report) => report.id === from)?.peers.find((peer) => peer.id === to)?.callMs;
-  const delayOf = (witness: string): number => Math.max(callMs(witness, id) ?? 0, callMs(id, witness) ?? 0) - busyMs;
+  const delayOf = (witness: string): number => {
+    const delays = { inbound: callMs(witness, id) ?? 0, outbound: callMs(id, witness) ?? 0 };
+    return (only === undefined ? Math.max(delays.inbound, delays.outbound) : delays[only]) - busyMs;
+  };
   const witnesses = reports.filter((report) => delayOf(report.id) >= slowCallMs);
   const prefers = (witness: string, successor: string): boolean =>
     witness === successor || advantage * (callMs(witness, successor) ?? Infinity) <= delayOf(witness);

@@ -20,6 +20,7 @@ export class PlacementPolicy {
   private leader: string | undefined;
   private isPoor = false;
   private since = 0;
+  private readonly symptomsSince = new Map<string, number>();
   private hasHadContact = false;
 
   decide(now: number, situation: Situation): { readonly reason: string; readonly successor?: string } | undefined {
@@ -33,12 +34,18 @@ export class PlacementPolicy {
     if (isPoor !== this.isPoor || leader !== this.leader) this.since = now;
     this.isPoor = isPoor;
     this.leader = leader;
+    const hasLasted = this.hasLasted(now, {
+      inbound: betterConnected(leader, situation, 'inbound').length > 0,
+      outbound: betterConnected(leader, situation, 'outbound').length > 0,
+      server: nearerToServer(leader, situation).length > 0,
+      isolation: isIsolated,
+    });
     // A fault that follows the leadership, such as overload, must not keep moving it.
     if (!isPoor && now - this.since >= helpedAfterMs) this.pause.reset();
 
     const successor = better.find(({ canLead }) => canLead)?.id;
     if (!mayHandOver || (successor === undefined && !isIsolated)) return undefined;
-    if (now - this.since < lastingMs || !this.pause.isOver(now)) return undefined;
+    if (!hasLasted || !this.pause.isOver(now)) return undefined;
     this.pause.failed(now);
     this.hasHadContact = false;
     if (successor === undefined) return { reason: 'it has lost contact with all other members' };
@@ -47,5 +54,18 @@ export class PlacementPolicy {
         ? 'its calls to or from most members fail or are slow, while they reach each other'
         : `${successor} reads from the log server much more quickly`;
     return { reason, successor };
+  }
+
+  /**
+   * Each symptom is timed separately, because forgotten connections fail one call in each direction, one after the
+   * other. A mixture of symptoms must last twice as long.
+   */
+  private hasLasted(now: number, symptoms: Readonly<Record<string, boolean>>): boolean {
+    const { symptomsSince, since } = this;
+    for (const [symptom, isPresent] of Object.entries(symptoms)) {
+      if (isPresent) symptomsSince.set(symptom, Math.max(since, symptomsSince.get(symptom) ?? now));
+      else symptomsSince.delete(symptom);
+    }
+    return now - Math.min(since + lastingMs, ...symptomsSince.values()) >= lastingMs;
   }
 }
