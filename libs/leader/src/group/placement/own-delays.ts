@@ -24,10 +24,14 @@ export class OwnDelays {
     this.ticks = all.filter((_, offset) => tick.at - (all[offset + 1] ?? tick).at < memoryMs);
   }
 
+  get isBusy(): boolean {
+    const [first, last] = [this.ticks[0], this.ticks.at(-1)];
+    return first !== undefined && last !== undefined && last.cpuMs - first.cpuMs >= busyShare * (last.at - first.at);
+  }
+
   /** The delay of a call that this process's own work explains. */
   get busyMs(): number {
-    const [first, last] = [this.ticks[0], this.ticks.at(-1)];
-    if (!first || !last || last.cpuMs - first.cpuMs < busyShare * (last.at - first.at)) return 0;
+    if (!this.isBusy) return 0;
     return turnsPerCall * Math.max(...this.ticks.map(({ lateMs }) => lateMs));
   }
 

@@ -41,13 +41,14 @@ export class PlacementMonitor {
     private readonly handOver: (reason: string, successor: string | undefined) => void,
   ) {}
 
-  start(): void {
+  start(delayMs = tickMs): void {
     const { clock } = this.replica.ports;
-    const dueAt = clock.now() + tickMs;
+    const dueAt = clock.now() + delayMs;
     this.timer = clock.setTimer(dueAt, () => {
       const now = clock.now();
       this.delays.ticked({ at: now, lateMs: now - dueAt, cpuMs: this.ports.cpuMs() });
-      this.start();
+      // A timer is late only by the rest of the turn in which it falls due, so a short one measures a whole turn.
+      this.start(this.delays.isBusy && delayMs === tickMs ? 1 : tickMs);
       if (this.replica.reluctance !== 'starting' && this.replica.reluctance !== 'stopping') this.tick(now);
     });
   }
