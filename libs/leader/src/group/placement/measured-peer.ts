@@ -22,15 +22,18 @@ export interface MeasurementChannel {
 /** Another member, with its latest measurements and the duration of this member's calls to it. */
 export class MeasuredPeer {
   outcome: MeasurementsReply['kind'] | undefined;
-  receivedAt = -Infinity;
-  private latest: Measurements | undefined;
+  /** When the latest measurements arrived, or else when the member became known. */
+  receivedAt: number;
+  latest: Measurements | undefined;
   private readonly timer = new CallTimer();
 
   constructor(
     readonly address: PeerAddress,
     readonly channel: MeasurementChannel,
     private readonly clock: Clock,
-  ) {}
+  ) {
+    this.receivedAt = clock.now();
+  }
 
   get callMs(): number | undefined {
     return this.timer.ms(this.clock.now(), slowCallMs);

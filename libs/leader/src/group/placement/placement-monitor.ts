@@ -61,8 +61,7 @@ export class PlacementMonitor {
 
   /** Handles another member's call, and returns the response. */
   exchange(theirs: Measurements): Measurements {
-    const hasRoom = this.timer !== undefined && this.ports.voters() === undefined && this.peers.size < unlistedPeersMax;
-    if (hasRoom && this.isLeader) this.addPeer(theirs);
+    if (this.timer !== undefined && this.isLeader && this.isUnlisted) this.admit(theirs);
     this.peers.get(theirs.id)?.received(theirs);
     return this.own();
   }
@@ -94,14 +93,19 @@ export class PlacementMonitor {
     return this.leader?.id === this.replica.config.self.id;
   }
 
+  private get isUnlisted(): boolean {
+    return this.ports.voters() === undefined;
+  }
+
   private view(): PlacementView {
     const reports = [this.own(), ...[...this.peers.values()].flatMap(({ report }) => report ?? [])];
     return { reports, memberCount: this.peers.size + 1, busyMs: this.delays.busyMs };
   }
 
   private tick(now: number): void {
-    const { replica } = this;
-    this.leader = replica.members.find(({ id }) => id === replica.status?.leader) ?? this.leader;
+    const { replica, leader: previous } = this;
+    this.leader = replica.members.find(({ id }) => id === replica.status?.leader) ?? previous;
+    if (previous !== undefined && this.isLeader && this.isUnlisted) this.inheritPeers(previous);
     this.setPeers(this.ports.voters() ?? this.unlistedPeers(now));
     if (this.peers.size === 0) return;
     const view = this.view();
@@ -109,7 +113,9 @@ export class PlacementMonitor {
     for (const peer of this.peers.values()) void peer.exchangeIfDue(() => this.own(), { isAlert });
     if (!this.needsRead(view)) this.read.forget();
     else if (this.read.begin(now, alertIntervalMs)) void this.measureRead();
-    if (!isAlert || this.isLeader) this.canLead = false;
+    if (this.isLeader) this.canLead = false;
+    // Without a member list, the leader must choose a possible successor while it can still be called.
+    else if (!isAlert) this.canLead = this.isUnlisted && replica.reluctance === undefined;
     else if (this.fitnessCheck.begin(now, alertIntervalMs)) void this.checkFitness();
 
     const due = this.policy.decide(now, {
@@ -125,7 +131,7 @@ export class PlacementMonitor {
   /** With embedded Raft, an isolated leader loses its quorum. Without a member list, the others may have left. */
   private isIsolated(): boolean {
     const peers = [...this.peers.values()];
-    if (this.replica.ports.engine.probeRead === undefined || this.ports.voters() === undefined) return false;
+    if (this.replica.ports.engine.probeRead === undefined || this.isUnlisted) return false;
     return peers.length > 1 && peers.every(({ outcome, report }) => outcome === 'silent' && report === undefined);
   }
 
@@ -152,6 +158,21 @@ export class PlacementMonitor {
     const { kind = 'noLeader' } = replica.obstacle() ?? {};
     this.canLead = unfitReason === undefined && kind === 'noLeader';
     this.fitnessCheck.ended(replica.ports.clock.now());
+  }
+
+  /** Makes room for a possible successor if the leader has none among its peers. */
+  private admit(caller: Measurements): void {
+    if (this.peers.has(caller.id) || caller.url === this.replica.config.self.url) return;
+    const peers = [...this.peers.values()];
+    const isNeeded = caller.canLead && !peers.some(({ latest }) => latest?.canLead);
+    if (isNeeded || peers.length < unlistedPeersMax)
+      this.setPeers([...peers.map(({ address }) => address), caller].slice(-unlistedPeersMax));
+  }
+
+  /** A new leader that cannot be called would otherwise know no member but its predecessor. */
+  private inheritPeers(predecessor: PeerAddress): void {
+    for (const address of this.peers.get(predecessor.id)?.latest?.peers ?? [])
+      if (this.peers.size < unlistedPeersMax) this.addPeer(address);
   }
 
   /** The leader keeps the followers that call it, and these followers call each other. The rest call only the leader. */
