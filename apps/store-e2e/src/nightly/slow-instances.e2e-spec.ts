@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { PriceFleet } from '@toystore/chaos/instances';
+import { until } from '../store-under-test.js';
 
 const program = new URL('../../../../tools/chaos/dist/instances/price-process.js', import.meta.url);
 
@@ -51,6 +52,30 @@ async function untilAdapted(fleet: PriceFleet): Promise<void> {
         }
         for (const relay of relays) relay.roundTripMs = 0;
         await fleet.untilAllCache();
+      }),
+    400_000,
+  );
+
+  it.each([
+    ['etcd', 'toLog'],
+    ['postgres', 'toLog'],
+    ['etcd', 'fromPeers'],
+  ] as const)(
+    'replace the leader on %s if only its own round trips (%s) become slow',
+    (engine, link) =>
+      PriceFleet.during({ engine, size: 3, isPartitionable: true, program }, async (fleet) => {
+        await untilAdapted(fleet);
+        const slow = (await fleet.leader())!;
+
+        // The steps are small enough for the lease to adapt, so that it does not expire.
+        for (let ms = 50; ms <= 800; ms += 50, await sleep(500)) slow[link]!.roundTripMs = ms;
+        await until(
+          'another instance leads',
+          async () => ![undefined, slow.port].includes((await fleet.leader())?.port),
+        );
+
+        const healthy = fleet.ports.find((port) => port !== slow.port)!;
+        expect((await request(healthy, 0, 'PUT')).status).toBe(200);
       }),
     400_000,
   );
