@@ -67,7 +67,10 @@ function splitLine(words, { env, script, command }) {
       continue;
     }
     const isMeantForCommand = options.has(name)
-      ? name === 'dry-run' || (isAfterScript && end === words.length && sharedOptions.get(name)?.test(command))
+      ? name === 'dry-run' ||
+        (isAfterScript &&
+          (end === words.length || options.get(name).takesValue) &&
+          sharedOptions.get(name)?.test(command))
       : commandOptions().has(name) || (isAfterScript && !undefinedNpmOption.test(name));
     if (isMeantForCommand && !(options.has(name) && (word.startsWith('--no-') || words[index + 1] === 'false'))) {
       line.consumed.push(word);

@@ -41,6 +41,7 @@ describe('an npm script without -- before its options [needs a POSIX shell]', ()
     ['npm run --silent lab status --json', 'status|--json'],
     ['npm run lab import --replace a.jsonl --dry-run', 'import|--replace|a.jsonl|--dry-run'],
     ['npm run lab toys import a.csv --only a=b --ignore c', 'toys|import|a.csv|--only|a=b|--ignore|c'],
+    ['npm run lab toys import a.csv --only a=b -- --json', 'toys|import|a.csv|--only|a=b|--json'],
     ['npm run lab export a.jsonl --offline', 'export|a.jsonl|--offline'],
     ['npm run lab fault order-1 --ms 50', 'fault|order-1|--ms|50'],
     ['npm run bench compare --only orders', 'compare|--only|orders'],

@@ -48,6 +48,7 @@ export class StreamTransport implements HttpTransport {
   private readonly silence = new AdaptiveTimeout(silenceRange);
   /** Since when calls have been waiting on the stream without any response. */
   private silentSince = 0;
+  private respondedAt = -Infinity;
   /** How long abandoned calls have waited since the last response. Each alone may be too short to reveal a dead stream. */
   private abandonedMs = 0;
 
@@ -69,9 +70,11 @@ export class StreamTransport implements HttpTransport {
 
   private route(call: TransportCall): Promise<TransportAnswer> {
     const { takes, http } = this.options;
+    // A stream that keeps responding is alive, and its peer is only busy. A new connection would add to that load.
+    const isSuspect = call.isRepeat === true && performance.now() - this.respondedAt >= silenceRange.minMs;
     const isStreamed =
       takes(call) &&
-      call.isRepeat !== true &&
+      !isSuspect &&
       call.deadlineMs > 0 &&
       call.signal?.aborted !== true &&
       this.isReady &&
@@ -117,7 +120,7 @@ export class StreamTransport implements HttpTransport {
       const id = this.stream.call(JSON.stringify([method, path, headers]), bytes, {
         answered: (head, response) => {
           settled();
-          this.silentSince = performance.now();
+          this.silentSince = this.respondedAt = performance.now();
           this.abandonedMs = 0;
           this.silence.responded(this.silentSince - startedAt);
           const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];

@@ -32,6 +32,7 @@ describe('the impaired members in status', () => {
     ['one disk hangs', [{}, {}, { diskWaitMs: 9000 }], [3]],
     ['one reads slowly', [reads(900), reads(2), {}], [1]],
     ['the database is slow for all', [{ serverCallMs: 900 }, reads(800), reads(700)], []],
+    ['one is quick by chance', [{}, reads(800), reads(700)], []],
     ['only commits are slow', [{ serverCallMs: 900, ...reads(1) }, reads(2), reads(1)], []],
   ])('are those to blame if %s', (_, members, expected) => {
     const { impaired = [] } = reportOf(members);

@@ -1,7 +1,7 @@
 import type { ImpairedMember, ServiceStatus, StatusReport } from './status-report.js';
 
 const slowReadMs = 200;
-/** A member's database link is to blame only if another member reads this many times as quickly. */
+/** A member's database link is to blame only if most others read this many times as quickly. */
 const advantage = 4;
 
 /** Finds the members whose machine has a fault, from the delays that the members have measured. */
@@ -24,12 +24,12 @@ function ownFault({ delays: { stallMs, diskWaitMs } = {} }: ServiceStatus): stri
 
 function databaseFault({ delays }: ServiceStatus, others: readonly ServiceStatus[]): string | undefined {
   const readMs = delays?.serverReadMs ?? 0;
-  const quicker = others.find(
-    ({ obstacle, delays }) =>
-      obstacle === null && advantage * (delays?.serverReadMs ?? delays?.serverCallMs ?? 0) <= readMs,
+  const working = others.filter(({ obstacle }) => obstacle === null);
+  const quicker = working.filter(
+    ({ delays }) => advantage * (delays?.serverReadMs ?? delays?.serverCallMs ?? 0) <= readMs,
   );
-  if (readMs < slowReadMs || quicker === undefined) return undefined;
-  return `needs ${readMs} ms for a read from the database, unlike ${quicker.name}. Repair its machine's link to the database`;
+  if (readMs < slowReadMs || quicker.length <= working.length / 2) return undefined;
+  return `needs ${readMs} ms for a read from the database, unlike ${quicker.map(({ name }) => name).join(' and ')}. Repair its machine's link to the database`;
 }
 
 /** A faulty link counts against the end that has more of them, or against both. */

@@ -3,6 +3,7 @@ import { Agent, Client, type Dispatcher } from 'undici/index.js';
 import type { Election, ElectionState } from '../../group/election/election.js';
 import type { ServerSlowness } from '../../group/runtime/group-engine.js';
 import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
+import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { ClientRequest } from './forwarded-headers.js';
@@ -20,13 +21,14 @@ const electionWaitMsMax = 2000;
 /** How many calls to a slow log server may pass until a follower knows the new leader. */
 const callsInElection = 5;
 
+const newAgent = (): Agent => new Agent({ connect: { keepAliveInitialDelay: keepAliveDelayMs } });
 /** The global dispatcher is not used, because it may send requests and their credentials through an outbound proxy. */
-let direct = new Agent();
+let direct = newAgent();
 
 /** Makes later requests use new connections, after one on this route was dead or led to another member. */
 export function discardConnections({ dispatcher }: LeaderRoute): void {
   if (dispatcher !== direct) return;
-  direct = new Agent();
+  direct = newAgent();
   // Requests that already have their route are sent first, and `close` lets them finish.
   setImmediate(() => void dispatcher.close());
 }

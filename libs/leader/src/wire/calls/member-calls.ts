@@ -60,6 +60,7 @@ export class HttpMemberCalls implements MemberCalls {
   private readonly pools = new Map<string, Pool>();
   /** Discarded pools that still have requests in flight. */
   private readonly draining = new Set<Pool>();
+  private readonly hasResponded = new WeakSet<Pool>();
 
   /**
    * @param introduction - Returns the `x-leader-group` header, which describes the caller's group, or undefined to omit
@@ -181,10 +182,12 @@ export class HttpMemberCalls implements MemberCalls {
         response = await send(signature);
         text = await response.body.text();
       }
+      this.hasResponded.add(pool);
       if (wrongReceiverStatuses.has(response.statusCode)) this.discard(member, pool);
       return { status: response.statusCode, json: parseJson(text), text };
     } catch (error) {
-      if (signal.aborted) this.discard(member, pool);
+      // On a slow link, a new pool may time out only because of its handshake, which the next call must not repeat.
+      if (signal.aborted && this.hasResponded.has(pool)) this.discard(member, pool);
       throw error;
     }
   }

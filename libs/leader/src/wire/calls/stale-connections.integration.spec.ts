@@ -28,6 +28,19 @@ async function startMember() {
 }
 
 describe('calls to a member', () => {
+  it('keep a pool whose first call has timed out, because its handshake may have been slow', async () => {
+    const server = createServer();
+    const calls = new HttpMemberCalls('main', 'none');
+    closing.push(
+      () => calls.close(),
+      () => server.close(),
+    );
+
+    await calls.status({ id: 'a', priority: 1, url: await listenOnLoopback(server) }, 50);
+
+    expect(calls.peers).toBe(1);
+  });
+
   it.each([200, 401, 403, 421, 'silent'] as const)(
     'use none of the old connections after one was %s',
     async (fault) => {
