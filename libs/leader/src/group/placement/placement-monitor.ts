@@ -160,13 +160,15 @@ export class PlacementMonitor {
     this.fitnessCheck.ended(replica.ports.clock.now());
   }
 
-  /** Makes room for a possible successor if the leader has none among its peers. */
+  /** A caller replaces a silent peer. It replaces any peer if it is the only possible successor. */
   private admit(caller: Measurements): void {
     if (this.peers.has(caller.id) || caller.url === this.replica.config.self.url) return;
     const peers = [...this.peers.values()];
     const isNeeded = caller.canLead && !peers.some(({ latest }) => latest?.canLead);
-    if (isNeeded || peers.length < unlistedPeersMax)
-      this.setPeers([...peers.map(({ address }) => address), caller].slice(-unlistedPeersMax));
+    const silent = peers.filter(({ report }) => report === undefined);
+    const responding = peers.filter((peer) => !silent.includes(peer));
+    if (isNeeded || responding.length < unlistedPeersMax)
+      this.setPeers([...[...silent, ...responding].map(({ address }) => address), caller].slice(-unlistedPeersMax));
   }
 
   /** A new leader that cannot be called would otherwise know no member but its predecessor. */
