@@ -33,7 +33,7 @@ export const campaigns: readonly Campaign[] = [
     name: 'leader',
     description: 'The leader module around the Raft core, checked by the specs that test its rules.',
     world: 'live',
-    faults: 'torn writes, failed syncs, full disks, lost folders, wrong clocks, a slow database',
+    faults: 'torn writes, failed syncs, full disks, lost folders, wrong clocks, a slow database, one-way links',
     shoppers: 'the callers in each spec',
     guarantees: leaderGuarantees,
     mutants: leaderMutants,

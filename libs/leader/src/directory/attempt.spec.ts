@@ -38,4 +38,28 @@ describe('runAttempt, when its call to the leader gets no response,', () => {
       expect(leader$.observed).toBe(false);
     },
   );
+
+  it('repeats the call on a new connection, because the other open ones may be dead too', async () => {
+    const clock = new ManualClock(0);
+    const outcome = runAttempt(
+      (_, { isRepeat }) => new Promise((resolve) => isRepeat && resolve('response')),
+      queried,
+      {
+        clock,
+        deadline: 5000,
+        repeatAt: 2500,
+        onRepeat: () => undefined,
+        lateAfterMs: 0,
+        onLate: () => undefined,
+        leader$: new BehaviorSubject<Leader | undefined>(queried),
+        signal: undefined,
+        number: 1,
+        indeterminateBefore: false,
+      },
+    ).catch((error: unknown) => error);
+
+    await clock.advance(5000);
+
+    expect(await outcome).toBe('response');
+  });
 });

@@ -6,6 +6,7 @@ import { fences } from './fences.js';
 import { leadership } from './leadership.js';
 import { lostWrites } from './lost-writes.js';
 import { peers } from './peers.js';
+import { placement } from './placement.js';
 import { recovery } from './recovery.js';
 import { replicatedState } from './replicated-state.js';
 import { slowness } from './slowness.js';
@@ -19,6 +20,7 @@ export const leaderMutants: readonly Mutant[] = [
   ...callers,
   ...leadership,
   ...slowness,
+  ...placement,
   ...lostWrites,
   ...fences,
   ...peers,

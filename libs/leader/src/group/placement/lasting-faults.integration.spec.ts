@@ -1,0 +1,233 @@
+import { describe, expect, it, jest } from '@jest/globals';
+import { toReplicaId } from '@quorumkit/raft';
+import { type GroupShape, PlacedGroup } from '../../../test/placement/placed-group.js';
+import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
+
+type Fault = (group: PlacedGroup) => unknown;
+
+const firstSeed = Number(process.env['PROPERTY_SEED'] ?? 1);
+const shapes = (kind: GroupShape['kind'], ...sizes: number[]): GroupShape[] =>
+  sizes.map((size) => ({ kind, size, seed: 1000 * firstSeed + 10 * size + kind.length }));
+const withSeeds = (count: number, all: readonly GroupShape[]): GroupShape[] =>
+  all.flatMap((shape) => Array.from({ length: count }, (_, offset) => ({ ...shape, seed: shape.seed + 100 * offset })));
+const inGroup = `($size $kind members, case $#, PROPERTY_SEED=${firstSeed})`;
+
+const threes = [...shapes('Raft', 3), ...shapes('listed', 3)];
+const majorities = [...shapes('Raft', 3, 5), ...shapes('listed', 3, 5), ...shapes('unlisted', 3, 10)];
+const onServer = [...shapes('listed', 2, 3), ...shapes('unlisted', 2, 5)];
+
+/** Returns a delay that grows to `ms` within `overMs` from now. */
+function ramp({ clock }: PlacedGroup, ms: number, overMs: number): () => number {
+  const beganAt = clock.now();
+  return () => ms * Math.min(1, (clock.now() - beganAt + 1) / overMs);
+}
+
+const slowCalls =
+  (isHit: (from: string, to: string) => boolean, ms: number, overMs = 0): Fault =>
+  (group) => {
+    const delay = ramp(group, ms, overMs);
+    group.callMs = (from, to) => (isHit(from, to) ? delay() : 0);
+  };
+const slowServer =
+  (isHit: (id: string, call: string) => boolean, ms: number, overMs = 0): Fault =>
+  (group) => {
+    const delay = ramp(group, ms, overMs);
+    group.serverMs = (id, call) => (isHit(id, call) ? delay() : 0);
+  };
+const all = (): boolean => true;
+const m1 = (...ends: string[]): boolean => ends.includes('m1');
+const m2 = (...ends: string[]): boolean => ends.includes('m2');
+const cannotBeCalled = (id: string): Fault => slowCalls((_, to) => to === id, Infinity);
+const oneCutLink = slowCalls((...ends) => m1(...ends) && m2(...ends), Infinity);
+const slowCommits = slowServer((_, call) => call === 'commit', 1500, 15_000);
+
+async function withFault(shape: GroupShape, fault: Fault): Promise<PlacedGroup> {
+  const group = await PlacedGroup.start(shape);
+  fault(group);
+  return group;
+}
+
+/** The period is longer than a priority takeover needs. */
+async function expectSettled(group: PlacedGroup, ms = 15_000): Promise<void> {
+  const changes = (): unknown => [group.leader, group.elected.join(), group.handedOver.join()];
+  const before = changes();
+  await group.run(ms);
+  expect(changes()).toEqual(before);
+  expect(group.acknowledged.at(-1)).toBeGreaterThan(group.clock.now() - 8000);
+}
+
+async function expectReplaced(group: PlacedGroup, sick = 'm1'): Promise<void> {
+  await group.run(20_000);
+  expect([sick, undefined]).not.toContain(group.leader);
+  await expectSettled(group);
+}
+
+describe('a leader is replaced within 20 s, and does not return,', () => {
+  describe.each<[string, Fault, GroupShape[]]>([
+    ['if it cannot be called', cannotBeCalled('m1'), majorities],
+    ['if it cannot call', slowCalls((from) => from === 'm1', Infinity), majorities],
+    ['if it has no contact in either direction', slowCalls(m1, Infinity), threes],
+    ['if its links suddenly take 2 s', slowCalls(m1, 2000), threes],
+    ['if its links gradually take 2 s', slowCalls(m1, 2000, 15_000), [...threes, ...shapes('unlisted', 5)]],
+    ['if its links gradually take 800 ms', slowCalls(m1, 800, 5000), threes],
+    ['if its server suddenly takes 2 s', slowServer(m1, 2000), onServer],
+    ['if its server suddenly takes 300 ms', slowServer(m1, 300), shapes('listed', 5)],
+    ['if its server gradually takes 2 s', slowServer(m1, 2000, 15_000), onServer],
+    ['if its server gradually takes 700 ms', slowServer(m1, 700, 15_000), shapes('unlisted', 3, 10)],
+    ['if its process is mostly stopped', (group) => (group.turnMs = (id) => (m1(id) ? 300 : 0)), shapes('listed', 3)],
+  ])('%s', (_, fault, groups) => {
+    it.each(groups)(inGroup, async (shape) => expectReplaced(await withFault(shape, fault)));
+  });
+
+  it.each(shapes('unlisted', 3, 5))(`after a rolling replacement ${inGroup}`, async (shape) => {
+    const group = await PlacedGroup.start(shape);
+    for (let number = shape.size; number >= 1; number--) {
+      group.add(shape.size + number);
+      await group.run(2000);
+      await group.switchOff(`m${number}`);
+    }
+    await group.run(5000);
+    expect(group.handedOver).toEqual([]);
+    const sick = group.leader as string;
+
+    cannotBeCalled(sick)(group);
+
+    await expectReplaced(group, sick);
+  });
+
+  it.each(shapes('unlisted', 6))(`if only its newest follower may lead ${inGroup}`, async (shape) => {
+    await expectReplaced(await withFault({ ...shape, neverLead: ['m2', 'm3', 'm4', 'm5'] }, cannotBeCalled('m1')));
+  });
+
+  it.each(shapes('unlisted', 10))(`if it was unreachable before its election ${inGroup}`, async (shape) => {
+    const group = await withFault(shape, cannotBeCalled('m10'));
+
+    group.members.get('m1')?.replica.running.submit({ kind: 'transferLeadership', target: toReplicaId('m10') });
+
+    await expectReplaced(group, 'm10');
+    expect(group.elected[0]).toBe('m10');
+  });
+});
+
+describe('a leader stays', () => {
+  describe.each<[string, Fault, GroupShape[]]>([
+    ['if all links are slow', slowCalls(all, 800, 15_000), threes],
+    ['if the server is slow for all', slowServer(all, 2000, 15_000), onServer],
+    ['if only commits are slow', slowCommits, onServer],
+    ['if its links take 400 ms', slowCalls(m1, 400), threes],
+    ['if one link is cut', oneCutLink, [...threes, ...shapes('unlisted', 2, 3)]],
+    ['if a minority cannot call it', slowCalls((from, to) => m1(to) && from <= 'm3', Infinity), shapes('Raft', 5)],
+    ['if a follower has no contact', slowCalls(m2, Infinity), [...threes, ...shapes('listed', 2)]],
+    ['if only a follower has a slow server', slowServer(m2, 2000), shapes('listed', 3)],
+    ['if its only follower cannot call it', cannotBeCalled('m1'), shapes('Raft', 2)],
+  ])('%s', (_, fault, groups) => {
+    it.each(groups)(inGroup, async (shape) => expectSettled(await withFault(shape, fault), 30_000));
+  });
+
+  it.each(withSeeds(4, shapes('listed', 3)))(`if its connections are forgotten ${inGroup}`, async (shape) => {
+    const group = await PlacedGroup.start(shape);
+
+    for (let round = 0; round < 4; round++) {
+      group.forgetConnections('m1');
+      await expectSettled(group, 10_000 + 3000 * group.random());
+    }
+  });
+
+  it.each([260, 350])('if its own work makes each turn of its event loop take %i ms', async (ms) => {
+    const group = await PlacedGroup.start({ kind: 'listed', size: 3, seed: firstSeed });
+
+    group.busy.add('m1');
+    group.turnMs = (id) => (m1(id) ? ms : 0);
+
+    await expectSettled(group, 20_000);
+  });
+
+  it.each(threes)(`if its followers run an earlier release ${inGroup}`, async (shape) => {
+    await expectSettled(await withFault({ ...shape, earlier: ['m2', 'm3'] }, cannotBeCalled('m1')), 20_000);
+  });
+});
+
+describe.each<[string, (random: () => number) => number]>([
+  ['evenly spread', (random) => 2000 * random()],
+  ['long-tailed', (random) => -600 * Math.log(1 - random())],
+  ['either short or long', (random) => (random() < 0.3 ? 0 : 1000 + 1000 * random())],
+])('no leader hands over if all members have random delays that are %s', (_, delay) => {
+  describe.each(['serverMs', 'callMs'] as const)('in %s', (link) => {
+    it.each(shapes('listed', link === 'serverMs' ? 5 : 3))(inGroup, async (shape) => {
+      const group = await withFault(shape, (slow) => (slow[link] = () => delay(slow.random)));
+
+      await group.run(link === 'serverMs' ? 200_000 : 60_000);
+
+      expect(group.handedOver).toEqual([]);
+    });
+  });
+});
+
+describe.each(['unfit', 'neverLead', 'earlier'] as const)('a member that cannot take over (%s)', (reason) => {
+  it.each([...shapes('Raft', 5), ...shapes('listed', 5)])(`is passed over ${inGroup}`, async (shape) => {
+    const group = await withFault({ ...shape, [reason]: ['m2'] }, cannotBeCalled('m1'));
+
+    await group.run(20_000);
+
+    expect(group.elected[0]).toMatch(/m[345]/);
+  });
+
+  it.each(shapes('unlisted', 2))(`does not depose a slow leader ${inGroup}`, async (shape) => {
+    await expectSettled(await withFault({ ...shape, [reason]: ['m2'] }, slowServer(m1, 700, 5000)), 20_000);
+  });
+
+  it.each(shapes('unlisted', 6))(`does not hide a later member that can ${inGroup}`, async (shape) => {
+    await expectReplaced(await withFault({ ...shape, [reason]: ['m2', 'm3', 'm4', 'm5'] }, slowServer(m1, 700, 5000)));
+  });
+});
+
+describe('a group of three', () => {
+  const start = (kind: GroupShape['kind']): Promise<PlacedGroup> =>
+    PlacedGroup.start({ kind, size: 3, seed: firstSeed });
+
+  it('returns to its preferred leader when the fault has ended', async () => {
+    const group = await start('Raft');
+    slowCalls((from) => from === 'm1', Infinity)(group);
+    await expectReplaced(group);
+
+    group.callMs = () => 0;
+    await group.run(30_000);
+
+    expect(group.leader).toBe('m1');
+  });
+
+  it('loses its last running member as leader only once', async () => {
+    const group = await start('listed');
+
+    await Promise.all([group.switchOff('m2'), group.switchOff('m3')]);
+    await group.run(60_000);
+
+    expect([group.handedOver, group.leader]).toEqual([['m1'], 'm1']);
+  });
+
+  it('backs off if the fault follows the leadership', async () => {
+    const group = await start('listed');
+    slowServer((id) => id === (group.elected.at(-1) ?? 'm1'), 300)(group);
+    await group.run(200_000);
+    const before = group.handedOver.length;
+
+    await group.run(100_000);
+
+    expect(before).toBeGreaterThan(2);
+    expect(group.handedOver.length - before).toBeLessThanOrEqual(3);
+  });
+
+  it('adds no reads on the leader while the server is slow for all', async () => {
+    const group = await start('listed');
+    const delay = ramp(group, 1000, 5000);
+    group.serverMs = delay;
+    const probeRead = jest.spyOn(SharedLogReplica.prototype, 'probeRead');
+
+    await group.run(20_000);
+
+    const readers = [...group.members].filter(([, { replica }]) =>
+      probeRead.mock.contexts.includes(replica.ports.engine),
+    );
+    expect(readers.map(([id]) => id)).toEqual(['m2', 'm3']);
+  });
+});
