@@ -33,7 +33,10 @@ export function betterConnected(
   };
   const witnesses = reports.filter((report) => delayOf(report.id) >= slowCallMs);
   const prefers = (witness: string, successor: string): boolean =>
-    witness === successor || advantage * (callMs(witness, successor) ?? Infinity) <= delayOf(witness);
+    witness === successor ||
+    [callMs(witness, successor), callMs(successor, witness)].every(
+      (ms = Infinity) => advantage * ms <= delayOf(witness),
+    );
   return witnesses.filter(
     (successor) => witnesses.filter((witness) => prefers(witness.id, successor.id)).length > memberCount / 2,
   );

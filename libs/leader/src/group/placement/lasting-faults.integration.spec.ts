@@ -156,7 +156,7 @@ describe.each<[string, (random: () => number) => number]>([
     it.each(shapes('listed', link === 'serverMs' ? 5 : 3))(inGroup, async (shape) => {
       const group = await withFault(shape, (slow) => (slow[link] = () => delay(slow.random)));
 
-      await group.run(link === 'serverMs' ? 200_000 : 60_000);
+      await group.run(200_000);
 
       expect(group.handedOver).toEqual([]);
     });
