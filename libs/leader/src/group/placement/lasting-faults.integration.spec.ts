@@ -112,6 +112,7 @@ describe('a leader is replaced within 20 s, and does not return,', () => {
 describe('a leader stays', () => {
   describe.each<[string, Fault, GroupShape[]]>([
     ['if all links are slow', slowCalls(all, 800, 15_000), threes],
+    ['if only the calls from m2 to m3 are quick', slowCalls((...ends) => ends.join() !== 'm2,m3', 800, 5000), threes],
     ['if the server is slow for all', slowServer(all, 2000, 15_000), onServer],
     ['if only commits are slow', slowCommits, onServer],
     ['if its links take 400 ms', slowCalls(m1, 400), threes],
