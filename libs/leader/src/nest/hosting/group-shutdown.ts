@@ -1,5 +1,6 @@
 import type { Election } from '../../group/election/election.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { longWaitSeconds, warnOfLongWait } from './long-waits.js';
 import { waitUnlessServerFails } from './server-waits.js';
 
 interface StoppingGroup {
@@ -33,8 +34,13 @@ export class GroupShutdown {
   }
 
   private async handOverOnce(report: Report): Promise<void> {
-    for (const work of this.before)
+    for (const work of this.before) {
+      const endWait = warnOfLongWait(() =>
+        report('the shutdown is still waiting', new Error(`a beforeHandOver task has run for ${longWaitSeconds} s`)),
+      );
       await work().catch((error: unknown) => report('a task that runs before the shutdown failed', error));
+      endWait();
+    }
     const { replica } = this.group;
     if (replica?.isOpen !== true) return;
     const term = replica.status?.term;

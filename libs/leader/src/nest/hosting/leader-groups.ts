@@ -30,6 +30,7 @@ import { findSchedulerRegistry, ignoredSwitchWarnings } from '../../jobs/nest/sc
 import { HostedGroup } from './hosted-group.js';
 import { MemberStreams } from './member-streams.js';
 import { LeaderWork, type WorkOfProviders } from './leader-work.js';
+import { longWaitSeconds, warnOfLongWait, warnWhileLeaderless } from './long-waits.js';
 import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
 import { openCallsWarning } from './open-calls.js';
@@ -65,6 +66,9 @@ export class LeaderGroups
   private readonly knownProviders = new WeakSet<object>();
   /** The hooks and jobs of each group that has begun to start, by group name. */
   private readonly work = new Map<string, LeaderWork>();
+  /** Each function cancels a warning about a long wait. */
+  private readonly pendingWarnings: (() => void)[] = [];
+  private isClosing = false;
   private signalStarted: () => void = () => undefined;
   /** Resolves when all groups of this process have started and begun to contact the other members. */
   readonly started = new Promise<void>((resolve) => (this.signalStarted = resolve));
@@ -166,9 +170,11 @@ export class LeaderGroups
     };
     if (this.waitsForListener) whenListening(this.adapterHost, open);
     else open();
+    if (!this.isClosing) this.watchWaits();
   }
 
   async beforeApplicationShutdown(): Promise<void> {
+    this.cancelWarnings();
     for (const { clock } of this.all) if (clock instanceof SystemClock) clock.ignoreFakeTimers();
     await Promise.all(
       this.all.map((group) => group.handOver((what, error) => this.logger.warn(`${what}: ${messageOf(error)}`))),
@@ -178,6 +184,7 @@ export class LeaderGroups
   }
 
   async onApplicationShutdown(): Promise<void> {
+    this.cancelWarnings();
     await Promise.all(this.all.map((group) => group.stop()));
   }
 
@@ -234,6 +241,33 @@ export class LeaderGroups
     return (this.options.serveFrom ?? this.options.takeOffice) !== 'bootstrap' && hasYetToListen(this.adapterHost);
   }
 
+  private watchWaits(): void {
+    const members = this.all.filter(({ isObserver }) => !isObserver);
+    if (this.waitsForListener && members.some((group) => this.mayLead(group))) {
+      const cancel = warnOfLongWait(() =>
+        this.logger.warn(
+          `app.listen() has not been called within ${longWaitSeconds} s, and until it is, this process runs no jobs or @OnElected methods. If the application calls app.init() and creates its own servers, give LeaderModule the option serveFrom: 'bootstrap'`,
+        ),
+      );
+      this.pendingWarnings.push(cancel);
+      whenListening(this.adapterHost, cancel);
+    }
+    // A group on a server needs no majority, and logs the server's failures.
+    for (const { election, config } of members.filter(({ traits }) => traits.server === undefined)) {
+      const line = `[${config.name}] this replica has known no leader for ${longWaitSeconds} s. Check that a majority of the voters is running and can reach each other's URLs`;
+      this.pendingWarnings.push(warnWhileLeaderless(election, () => this.logger.warn(line)));
+    }
+  }
+
+  private cancelWarnings(): void {
+    this.isClosing = true;
+    for (const cancel of this.pendingWarnings.splice(0)) cancel();
+  }
+
+  private mayLead({ isObserver, config }: HostedGroup): boolean {
+    return !isObserver && this.options.groups.find(({ name }) => name === config.name)?.lead !== false;
+  }
+
   private accept({ warnings, hasLeaderWork }: UserCode): void {
     for (const warning of warnings) this.logger.warn(warning);
     this.hasLeaderWork ||= hasLeaderWork;
@@ -258,7 +292,7 @@ export class LeaderGroups
       group.jobs.observe({ ended: (ended) => void notify(ended).catch(failed) });
     }
     const { name } = group.config;
-    if (!group.isObserver && this.options.groups.find((each) => each.name === name)?.lead !== false)
+    if (this.mayLead(group))
       for (const warning of ignoredSwitchWarnings(this.discovery, jobs)) this.logger.warn(`[${name}] ${warning}`);
     const registry = findSchedulerRegistry(this.discovery);
     const scheduled = new ScheduledJobs(jobs, group, registry, this.logger);
