@@ -7,6 +7,12 @@ export const callsInFlightMax = 8;
 /** The text of an error that a `@FitToLead` method throws is truncated to this length. */
 const reasonCharactersMax = 500;
 
+interface UnfitReason {
+  readonly summary: string;
+  /** The text of the error that the method has thrown, which anonymous clients must not see. */
+  readonly error?: string;
+}
+
 /**
  * Calls one `@FitToLead` method and limits its concurrent calls, however many callers there are and however slow it is.
  *
@@ -14,7 +20,7 @@ const reasonCharactersMax = 500;
  * settles is not called again once `callsInFlightMax` of its calls are pending.
  */
 export class FitnessCheckRunner {
-  private inTime: Promise<string | undefined> | undefined;
+  private inTime: Promise<UnfitReason | undefined> | undefined;
   private inFlight = 0;
 
   constructor(
@@ -27,13 +33,13 @@ export class FitnessCheckRunner {
    *
    * With `fresh`, the `@FitToLead` method is called again even while it is running, up to `callsInFlightMax` calls.
    */
-  unfitReason({ fresh }: { readonly fresh: boolean }): Promise<string | undefined> {
+  unfitReason({ fresh }: { readonly fresh: boolean }): Promise<UnfitReason | undefined> {
     const mayBegin = this.inFlight < callsInFlightMax;
     if (this.inTime !== undefined && !(fresh && mayBegin)) return this.inTime;
     if (!mayBegin)
-      return Promise.resolve(
-        `${this.check.name} is not called again until one of its ${this.inFlight} pending calls ends: add a timeout to the operations that it waits for`,
-      );
+      return Promise.resolve({
+        summary: `${this.check.name} is not called again until one of its ${this.inFlight} pending calls ends: add a timeout to the operations that it waits for`,
+      });
     const result = this.begin().finally(() => {
       if (this.inTime === result) this.inTime = undefined;
     });
@@ -41,19 +47,21 @@ export class FitnessCheckRunner {
     return result;
   }
 
-  private begin(): Promise<string | undefined> {
+  private begin(): Promise<UnfitReason | undefined> {
     const { name, run } = this.check;
     const { clock, timeoutMs } = this.settings;
     let timer: Timer | undefined;
-    const late = new Promise<string>((resolve) => {
-      timer = clock.setTimer(clock.now() + timeoutMs, () => resolve(`${name} did not return within ${timeoutMs} ms`));
+    const late = new Promise<UnfitReason>((resolve) => {
+      timer = clock.setTimer(clock.now() + timeoutMs, () =>
+        resolve({ summary: `${name} did not return within ${timeoutMs} ms` }),
+      );
     });
     this.inFlight++;
     const settled = Promise.resolve()
       .then(run)
       .then(
-        (isFit) => (isFit ? undefined : `${name} returned false`),
-        (error: unknown) => `${name} failed: ${reasonOf(error)}`,
+        (isFit) => (isFit ? undefined : { summary: `${name} returned false` }),
+        (error: unknown) => ({ summary: `${name} failed`, error: reasonOf(error) }),
       )
       .finally(() => this.inFlight--);
     return Promise.race([settled, late]).finally(() => timer?.cancel());

@@ -39,6 +39,7 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
     const { fitness } = setUp(throwing(thrown));
 
     expect(await fitness.unfitReason()).toBe(`Database.isReachable failed: ${why}`);
+    expect(await fitness.unfitReason({ isPublic: true })).toBe('Database.isReachable failed');
   });
 
   it('returns the first reason if several methods report unfit, and no reason if all return true', async () => {

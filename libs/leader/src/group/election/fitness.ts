@@ -27,12 +27,15 @@ export class Fitness {
    * Resolves to the first reason why this replica should not lead, or to undefined if all checks pass. Never rejects.
    *
    * With `fresh`, the methods are called again instead of sharing the results of calls that are already running.
+   * With `isPublic`, the reason omits the error that a method has thrown.
    */
-  async unfitReason({ fresh = false } = {}): Promise<string | undefined> {
+  async unfitReason({ fresh = false, isPublic = false } = {}): Promise<string | undefined> {
     const checks = [...this.builtIn, ...this.checks];
     const reasons = await Promise.all(checks.map((check) => this.runnerOf(check).unfitReason({ fresh })));
-    return reasons.find((reason) => reason !== undefined);
+    const first = reasons.find((reason) => reason !== undefined);
+    return isPublic || first?.error === undefined ? first?.summary : `${first.summary}: ${first.error}`;
   }
+
   private runnerOf(check: FitnessCheck): FitnessCheckRunner {
     const runners = this.runners.get(check) ?? new FitnessCheckRunner(check, this.settings);
     this.runners.set(check, runners);

@@ -177,7 +177,7 @@ export class GroupReplica {
   }
 
   /** Resolves to the reason why this process should not lead now, or undefined if it is fit. Never rejects. */
-  unfitReason(options?: { readonly fresh: boolean }): Promise<string | undefined> {
+  unfitReason(options?: { readonly fresh?: boolean; readonly isPublic?: boolean }): Promise<string | undefined> {
     if (this.reluctant !== undefined) return Promise.resolve(reluctanceTexts[this.reluctant]);
     return this.leadershipTransfer.fitness.unfitReason(options);
   }

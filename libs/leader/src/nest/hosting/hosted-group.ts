@@ -388,9 +388,9 @@ export class HostedGroup {
    * @internal Runs this replica's fitness checks and returns the response to `GET /leader/fitness`, which a leader
    * requests before it transfers leadership.
    */
-  async fitness(): Promise<ReplicaFitness> {
+  async fitness({ isPublic = false } = {}): Promise<ReplicaFitness> {
     const { name: group, nodeId: id } = this.config;
-    const unfitReason = await requireOpen(this.replica, group).unfitReason();
+    const unfitReason = await requireOpen(this.replica, group).unfitReason({ isPublic });
     const jobs = !this.jobs.hasJobsOfLeader && { hasJobs: false as const };
     return { group, id, fit: unfitReason === undefined, why: unfitReason ?? null, ...jobs };
   }

@@ -36,8 +36,14 @@ export function respondToMessage(error: LeaderError, host: ArgumentsHost): unkno
     }
     case 'graphql':
       // A GraphQL server treats a returned error as if it had been thrown, but the error is not logged.
-      return error;
+      return response.message === error.message ? error : withMessage(error, response.message);
     default:
       return undefined;
   }
+}
+
+/** The copy has a new stack, because a stack contains the message, and GraphQL servers may send it. */
+function withMessage(error: LeaderError, message: string): Error {
+  const copy = Object.assign(new Error(message, { cause: error }), error, { message });
+  return Object.setPrototypeOf(copy, Object.getPrototypeOf(error) as object) as Error;
 }

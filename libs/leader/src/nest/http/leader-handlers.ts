@@ -14,7 +14,7 @@ import {
   requestedGroup,
 } from './requests.js';
 import { problemDetails } from './problem-details.js';
-import { publicObstacle, publicUnfitReason } from './public-text.js';
+import { publicObstacle } from './public-text.js';
 
 /**
  * The response to `POST /leader/nominations`, `/leader/hints` and `/leader/transfers`: whether this replica accepted
@@ -46,8 +46,7 @@ export class LeaderHandlers {
 
   async fitness(name?: string): Promise<ReplicaFitness> {
     const group = namedGroup(this.groups, name);
-    const fitness = await group.fitness();
-    return group.config.auth === 'none' ? { ...fitness, why: publicUnfitReason(fitness.why) } : fitness;
+    return group.fitness({ isPublic: group.config.auth === 'none' });
   }
 
   /** Receives another member's measurements, and responds with this replica's. */

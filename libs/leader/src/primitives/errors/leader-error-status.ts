@@ -33,6 +33,7 @@ export function leaderErrorStatus(error: Pick<LeaderError, 'code'>): number {
     case 'INVALID_JOB_REQUEST':
       return 400;
     case 'INVALID_OPTIONS':
+    default:
       return 500;
   }
 }
