@@ -110,6 +110,7 @@ export class LogFollower {
     this.maintained = { at: this.clock.now(), catalog: feed.catalog };
     // Trim the change log even if polls fail, because trimming removes the rows that a database restore added.
     if (!feed.catalog.facts.hasChangeLog) return;
+    await maintenance.warnOfBackupRoles();
     await maintenance.trim();
     // Trimming the change log for the first time after PostgreSQL starts makes the next poll empty the cache. Poll now,
     // so that at application startup the cache is emptied before the first request.

@@ -2,6 +2,7 @@ import { Logger } from '@nestjs/common';
 
 import { qualifiedName, type Catalog } from './catalog.js';
 import { messageOf, type Connection } from './connection.js';
+import { excludedBackupRoles } from './sql/backup-roles.js';
 import { isRestoring } from './sql/catalog-queries.js';
 import { createChangeLog, lockForInstall } from './sql/change-log.js';
 
@@ -12,6 +13,7 @@ import { createChangeLog, lockForInstall } from './sql/change-log.js';
 const tableLockTimeout = '250ms';
 const installLockTimeout = '10s';
 const timeoutMs = 60_000;
+const backupCheckTimeoutMs = 5000;
 
 export function needsInstallation(catalog: Catalog): boolean {
   return needsChangeLog(catalog) || catalog.withoutTrigger.some(({ isOwned }) => isOwned);
@@ -27,6 +29,7 @@ export class Maintenance {
   private readonly failing = new Set<string>();
   private isStopped = false;
   private wasRestoring = false;
+  private hasCheckedBackups = false;
 
   constructor(private readonly connection: Connection) {}
 
@@ -62,6 +65,20 @@ export class Maintenance {
         `Installed the trigger quorumkit_cache on ${installed.length === 1 ? installed[0] : `${installed.length} tables`}`,
       );
     return isLogInstalled || installed.length > 0;
+  }
+
+  /** Warns if the change log makes a backup role's `pg_dump` fail. Only the first call has an effect. */
+  async warnOfBackupRoles(): Promise<void> {
+    if (this.hasCheckedBackups || this.isStopped) return;
+    this.hasCheckedBackups = true;
+    const warning = await this.connection.run<string | undefined>(excludedBackupRoles, backupCheckTimeoutMs).then(
+      (roles) =>
+        roles &&
+        `${roles} cannot read the change log, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA quorumkit_cache TO ${roles}; GRANT SELECT ON ALL TABLES IN SCHEMA quorumkit_cache TO ${roles}`,
+      (error: unknown) =>
+        `Could not check whether the roles that run pg_dump may read the change log: ${messageOf(error)}`,
+    );
+    if (warning && !this.isStopped) this.logger.warn(warning);
   }
 
   async trim(): Promise<void> {

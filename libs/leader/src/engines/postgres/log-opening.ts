@@ -1,6 +1,8 @@
 import { unreachable } from '@quorumkit/raft/internal';
+import { messageOf } from '../../log-store/errors.js';
 import { genesis } from '../../log-store/shared-log.js';
 import { isSideLog } from './append-notifications.js';
+import { backupWarningOf } from './backup-roles.js';
 import { withFallbackSchema } from './fallback-schema.js';
 import { isDatabaseError } from './installed-pg.js';
 import type { LogConnection } from './log-connections.js';
@@ -88,8 +90,13 @@ export async function adviceOn(queries: Queries, options: OpeningOptions, schema
       `the group's tables are in the schema ${schema}, where a migration tool may drop them. Move them to the schema ${ownSchema}, ` +
         `or exclude quorumkit_* from migrations and set schema: '${schema}' to silence this warning`,
     );
-  const exposure = await exposureOf(queries, schema);
-  return exposure === undefined ? advice : [...advice, exposure];
+  const exposure = await exposureOf(queries, schema).catch((error: unknown) => {
+    if (!lacksPrivilege(error)) throw error;
+    return `could not check which roles may write to the group's tables: ${messageOf(error)}`;
+  });
+  // This check has its own round trip, so that its timeout in a huge catalog cannot fail the query above.
+  const backup = isSideLog({ name: options.group }) ? undefined : await backupWarningOf(queries, schema);
+  return [...advice, exposure, backup].filter((line) => line !== undefined);
 }
 
 /** Returns a warning if no schema is configured and the group has a log in both `quorumkit` and `public`. */

@@ -106,6 +106,6 @@ function denied(problem: string, remedy: string, cause: unknown): Error {
   return new Error(`PostgreSQL denied permission: ${problem}. As a database administrator, run: ${remedy}`, { cause });
 }
 
-function listOf(schema: string, tables: readonly TableName[]): string {
+export function listOf(schema: string, tables: readonly TableName[]): string {
   return tables.map((table) => qualified(schema, table)).join(', ');
 }

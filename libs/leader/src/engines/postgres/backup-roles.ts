@@ -1,0 +1,41 @@
+import { messageOf } from '../../log-store/errors.js';
+import { quoted, tableNames } from './postgres-tables.js';
+import type { Queries } from './server-settings.js';
+import { listOf } from './table-privileges.js';
+
+const mayRead = `(has_schema_privilege(r.oid, relnamespace, 'USAGE') AND has_table_privilege(r.oid, t.oid, 'SELECT'))`;
+
+/**
+ * Lists the backup roles that cannot read the engine's tables. A backup role can log in, unlike the anonymous role of
+ * an API. It has read-only access to new tables in `public`, or to all of the application's tables.
+ */
+const excludedBackupRoles = `WITH tables AS (
+    SELECT c.oid, relnamespace, nspname = $1 AND relname = ANY ($2) AS is_own,
+        nspname <> 'quorumkit_cache' AND relname !~ '^quorumkit_' AS is_application
+      FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema'
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+  ), defaults AS (
+    SELECT grantee, privilege_type FROM pg_default_acl, aclexplode(defaclacl)
+      WHERE defaclobjtype = 'r' AND defaclnamespace IN (0, to_regnamespace('public')::oid)
+        AND privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE')
+  )
+  SELECT string_agg(quote_ident(rolname), ', ' ORDER BY rolname) AS roles FROM pg_roles r
+    WHERE rolcanlogin AND rolname NOT IN (current_user, session_user)
+      AND has_database_privilege(r.oid, current_database(), 'CONNECT')
+      AND EXISTS (SELECT FROM tables t WHERE is_own AND NOT ${mayRead})
+      AND ((SELECT bool_and(privilege_type = 'SELECT') FROM defaults WHERE grantee = 0 OR pg_has_role(r.oid, grantee, 'USAGE'))
+        OR EXISTS (SELECT FROM tables WHERE is_application) AND NOT EXISTS (SELECT FROM tables t WHERE is_application
+          AND (NOT ${mayRead} OR has_table_privilege(r.oid, t.oid, 'INSERT, UPDATE, DELETE'))))`;
+
+/** Returns a warning if the tables in `schema` make a backup role's `pg_dump` fail. Never rejects. */
+export async function backupWarningOf(queries: Queries, schema: string): Promise<string | undefined> {
+  try {
+    const { rows } = await queries.query<{ readonly roles: string | null }>(excludedBackupRoles, [schema, tableNames]);
+    const roles = rows[0]?.roles;
+    if (!roles) return undefined;
+    return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; GRANT SELECT ON ${listOf(schema, tableNames)} TO ${roles}`;
+  } catch (error) {
+    return `could not check whether the roles that run pg_dump may read the group's tables: ${messageOf(error)}`;
+  }
+}
