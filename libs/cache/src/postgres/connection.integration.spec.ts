@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
@@ -27,6 +27,39 @@ it('opens no other connection while a pooler keeps the place of one that has tim
   for (const socket of sockets) socket.destroy();
   pooler.close();
   await connection.close();
+});
+
+it.each([
+  ['ssl=true', 'disable', true],
+  ['ssl=require', 'disable', true],
+  ['ssl=prefer', 'disable', true],
+  ['ssl=no-verify', 'disable', true],
+  ['sslmode=verify-full', 'disable', true],
+  ['ssl=false', 'require', false],
+  ['sslmode=disable', 'require', false],
+  ['', 'require', true],
+  ['', 'disable', false],
+])('prefers the URL "?%s" to PGSSLMODE=%s and to the ssl option (TLS: %s)', async (query, PGSSLMODE, usesTls) => {
+  const sslRequestCode = 80_877_103;
+  const requested: boolean[] = [];
+  const server = createServer((socket) =>
+    socket.once('data', (first: Buffer) => {
+      requested.push(first.readInt32BE(4) === sslRequestCode);
+      socket.destroy();
+    }),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const connectionString = `postgres://app@127.0.0.1:${(server.address() as AddressInfo).port}/shop?${query}`;
+  const environment = jest.replaceProperty(process, 'env', { ...process.env, PGSSLMODE });
+
+  for (const given of [connectionString, { connectionString, ssl: PGSSLMODE === 'require' }]) {
+    const connection = new Connection(given);
+    await connection.run('select', 60_000).catch(() => connection.close());
+  }
+  environment.restore();
+  server.close();
+
+  expect(requested).toEqual([usesTls, usesTls]);
 });
 
 describe.each([

@@ -49,6 +49,41 @@ describe('connection options in the format of the pg driver', () => {
     },
   );
 
+  it.each<[string, string]>([
+    ['ssl=true', 'verify-full'],
+    ['ssl=1', 'verify-full'],
+    ['ssl=no-verify', 'no-verify'],
+    ['ssl=false', 'disable'],
+    ['sslmode=require', 'require'],
+    ['ssl=true&sslmode=disable', 'disable'],
+  ])('take the TLS mode from a URL with %s, whatever ssl and PGSSLMODE are', (query, mode) => {
+    const connectionString = `postgres://db?${query}`;
+
+    for (const PGSSLMODE of [undefined, '', 'disable', 'allow', 'prefer', 'require', 'verify-full'])
+      for (const ssl of [undefined, false, true])
+        expect(parseConnectionOptions({ connectionString, ssl }, { PGSSLMODE }).tls.mode).toBe(mode);
+  });
+
+  it.each<[string, PostgresConnectionOptions, Record<string, string>, Record<string, string>]>([
+    ['', {}, { PGSSLMODE: 'disable', PGSSLROOTCERT: 'ca' }, { mode: 'disable' }],
+    ['', {}, { PGSSLMODE: 'require' }, { mode: 'require' }],
+    ['', {}, { PGSSLMODE: '' }, { mode: 'prefer' }],
+    ['', { ssl: true }, { PGSSLMODE: 'disable' }, { mode: 'verify-full' }],
+    ['sslrootcert=ca', {}, { PGSSLMODE: 'disable' }, { mode: 'verify-full' }],
+    ['sslrootcert=ca', { ssl: false }, {}, { mode: 'verify-full' }],
+    ['sslrootcert=ca', {}, { PGSSLMODE: 'verify-ca' }, { mode: 'verify-ca' }],
+    ['sslcert=own', {}, { PGSSLMODE: 'allow' }, { mode: 'prefer' }],
+    ['channel_binding=require', {}, { PGCHANNELBINDING: 'disable' }, { channelBinding: 'require' }],
+    ['', { enableChannelBinding: true }, { PGCHANNELBINDING: 'require' }, { channelBinding: 'require' }],
+  ])(
+    'complete the TLS settings of "?%s" from %j and %j without contradicting it',
+    (query, options, environment, tls) => {
+      const connectionString = `postgres://db?${query}`;
+
+      expect(parseConnectionOptions({ connectionString, ...options }, environment).tls).toMatchObject(tls);
+    },
+  );
+
   it('keep the TLS private key ssl.key even after a pg Client has made that property non-enumerable', () => {
     const config = { ssl: { key: 'pem' } };
     new Client(config);

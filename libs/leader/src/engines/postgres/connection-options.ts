@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, TlsOptions } from 'node:tls';
 import { parsePostgresAddress, type PostgresAddress } from './postgres-address.js';
 
 /**
@@ -21,8 +21,11 @@ export interface PostgresConnectionOptions {
    */
   readonly password?: string | (() => string | Promise<string>) | undefined;
   readonly database?: string | undefined;
-  /** `true` and an object require TLS, and verify the certificate unless `rejectUnauthorized` is false. */
-  readonly ssl?: boolean | ConnectionOptions | undefined;
+  /**
+   * `true` and an object require TLS, and verify the certificate unless `rejectUnauthorized` is false. TypeORM declares
+   * the same object as `TlsOptions`.
+   */
+  readonly ssl?: boolean | ConnectionOptions | TlsOptions | undefined;
   /**
    * `direct` needs a newer version of `pg` than 8.13. `postgres()` throws if the installed version does not support it.
    */
@@ -65,7 +68,6 @@ export function parseConnectionOptions(
       ...(host && { PGHOST: host }),
       ...(port && { PGPORT: String(port) }),
       ...(typeof password === 'string' && password !== '' && { PGPASSWORD: password }),
-      ...((ssl !== undefined || stream) && { PGSSLMODE: undefined }),
     },
     defaultParameters(given),
   );
@@ -77,7 +79,7 @@ export function parseConnectionOptions(
     // Copy `key` explicitly, because `pg` makes it non-enumerable in an object that it has been given before.
     tls:
       ssl && typeof ssl === 'object'
-        ? { ...address.tls, given: { ...ssl, ...(ssl.key && { key: ssl.key }) } }
+        ? { ...address.tls, given: { ...(ssl as ConnectionOptions), ...(ssl.key && { key: ssl.key }) } }
         : address.tls,
     ...(address.database === undefined && database && { database, name: `${address.name}/${database}` }),
     ...(stream && { stream }),

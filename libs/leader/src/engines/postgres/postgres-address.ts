@@ -68,7 +68,8 @@ export function parsePostgresAddress(
       `${shape}; ${typeof url === 'string' && url !== '' ? 'the given value does not' : `the given value is ${url === '' ? 'empty' : typeof url}`}. Is the environment variable set?`,
     );
   const { credentials, hosts, path, query } = partsOf(url.trim().replace(scheme, ''));
-  const parameters = { ...defaults, ...parametersOf(query, credentials !== undefined) };
+  const inUrl = parametersOf(query, credentials !== undefined);
+  const parameters = { ...defaults, ...inUrl };
   const { user, password, dbname, options, application_name, fallback_application_name } = parameters;
   const [ownUser, ownPassword] = credentials ?? [];
   const database = dbname ?? (path === '' ? undefined : decoded(path));
@@ -82,7 +83,7 @@ export function parsePostgresAddress(
     password: password ?? ownPassword ?? environment['PGPASSWORD'],
     isPasswordEncoded: (password ?? ownPassword) !== undefined,
     database,
-    tls: parsePostgresTls(parameters, environment),
+    tls: parsePostgresTls(inUrl, environment, defaults),
     session: {
       ...(options && { options }),
       ...(application_name && { application_name }),

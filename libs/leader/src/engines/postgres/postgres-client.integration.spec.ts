@@ -3,6 +3,7 @@ import { chmodSync, chownSync, mkdtempSync, readFileSync, rmSync, statSync } fro
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TlsOptions } from 'node:tls';
 import { Client } from 'pg';
 import { TestAuthority } from '../testing/certificates.js';
 import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
@@ -77,6 +78,12 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
         const log = postgres({ host, port, user: 'app', database: 'postgres', password, ...options }).open('encrypted');
         return openingResult(log);
       };
+
+      it('accepts an ssl value of the type that TypeORM declares', async () => {
+        const typeOrm: { readonly ssl?: boolean | TlsOptions } = { ssl: { ca: readFileSync(authority.caFile) } };
+
+        expect(await openedWith({ ssl: typeOrm.ssl })).toBe('opened');
+      });
 
       it('verifies the certificate according to the ssl option', async () => {
         expect(await openedWith({ ssl: { ca: readFileSync(authority.caFile) } })).toBe('opened');

@@ -22,26 +22,33 @@ export interface PostgresTls {
   readonly given?: ConnectionOptions;
 }
 
-/** @throws TypeError if a parameter has a value that libpq does not accept. */
+/**
+ * The URL's `parameters` take precedence over `environment` and over `defaults`, which come from connection options.
+ *
+ * @throws TypeError if a parameter has a value that libpq does not accept.
+ */
 export function parsePostgresTls(
   parameters: Readonly<Partial<Record<string, string>>>,
   environment: Readonly<Record<string, string | undefined>> = {},
+  defaults: Readonly<Partial<Record<string, string>>> = {},
 ): PostgresTls {
-  const valueOf = (name: string): string | undefined => parameters[name] || environment[`PG${name.toUpperCase()}`];
+  const valueOf = (name: string): string | undefined =>
+    parameters[name] || defaults[name] || environment[`PG${name.toUpperCase()}`];
   const root = valueOf('sslrootcert');
+  const { sslmode, ssl, channel_binding } = parameters;
+  const fallback = modeOfSwitch(defaults['ssl'], root) ?? (environment['PGSSLMODE'] || undefined);
+  const isOverruled =
+    Boolean(ssl) || (impliesTls(parameters) && ['disable', 'allow'].includes(libpqSpelling(fallback ?? '')));
+  const channelBinding = channel_binding || environment['PGCHANNELBINDING'] || defaults['channel_binding'];
   return {
-    mode: modeOf(valueOf('sslmode') ?? modeOfSwitch(parameters['ssl'], root), root),
+    mode: modeOf(sslmode || (!isOverruled && fallback) || modeOfSwitch(ssl, root), root),
     rootCertificate: root === 'system' ? undefined : root,
     certificate: valueOf('sslcert'),
     key: valueOf('sslkey'),
     passphrase: parameters['sslpassword'],
     negotiation: oneOf('sslnegotiation', valueOf('sslnegotiation') ?? 'postgres', ['postgres', 'direct']),
     // As in `pg`, channel binding is disabled unless it is requested.
-    channelBinding: oneOf('channel_binding', valueOf('channelbinding') ?? parameters['channel_binding'] ?? 'disable', [
-      'disable',
-      'prefer',
-      'require',
-    ]),
+    channelBinding: oneOf('channel_binding', channelBinding ?? 'disable', ['disable', 'prefer', 'require']),
   };
 }
 
@@ -68,6 +75,12 @@ function optionsOf({ mode, rootCertificate, certificate, key, passphrase }: Post
     ...(mode === 'verify-ca' && { checkServerIdentity: () => undefined }),
     rejectUnauthorized: mode === 'verify-ca' || mode === 'verify-full',
   };
+}
+
+/** Whether a URL has parameters that make sense only with TLS, so that no default may select plain text. */
+function impliesTls(parameters: Readonly<Partial<Record<string, string>>>): boolean {
+  const { sslrootcert, sslcert, sslkey, sslnegotiation, channel_binding } = parameters;
+  return Boolean(sslrootcert || sslcert || sslkey) || sslnegotiation === 'direct' || channel_binding === 'require';
 }
 
 function modeOf(given: string | undefined, root: string | undefined): SslMode {

@@ -31,6 +31,9 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    *
    * The engine does not change the privileges on existing tables, but logs a warning if `PUBLIC` or such a role may
    * write to them.
+   *
+   * It also warns at startup if a backup role cannot read the tables. A backup role can log in, and has read-only access
+   * either to all of the application's tables or, through default privileges, to new tables in `public`.
    */
   readonly schema?: string;
   /**
@@ -65,6 +68,8 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  *   trusts the authorities in `sslrootcert`, or otherwise those of Node.js.
  * - `sslmode=false` means `disable`, and `sslmode=true` means `verify-full`. The parameter `ssl` accepts the same values,
  *   but `ssl=require` verifies the certificate and the host name.
+ * - `PGSSLMODE` applies only if the URL has neither `sslmode` nor `ssl`. It cannot turn TLS off for a URL that names a
+ *   certificate.
  *
  * The URL may lead to PgBouncer, in session or transaction mode. The engine leaves nothing behind in sessions that the
  * application also uses. Through a pooler, instances poll instead of receiving notifications.
