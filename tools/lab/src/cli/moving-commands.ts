@@ -33,7 +33,7 @@ export interface ImportReport extends ExportedSettings {
   /** True if `--env` selected a PostgreSQL or etcd server, which now has the data of all machines. */
   readonly isOnServer?: true;
   /** Where `--replace` has moved the old members, and how many orders their CSV copy has. */
-  readonly replaced?: { readonly folder: string; readonly orders: number };
+  readonly replaced?: { readonly folder: string; readonly orders: number; readonly wasOnServer?: boolean };
 }
 
 /**
@@ -187,14 +187,23 @@ function contents(orders: number, products: number): string {
   return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
 }
 
-function replacedLines({ replaced, orders, isOnServer }: ImportReport, { env }: ImportOptions): readonly string[] {
+function replacedLines(
+  { replaced, orders, isOnServer }: ImportReport,
+  { env, engine }: ImportOptions,
+): readonly string[] {
   if (replaced === undefined) return [];
-  const remedy = isOnServer
-    ? 'start the old store with its own settings and export it'
-    : 'export that folder with --offline';
+  const remedy =
+    isOnServer || replaced.wasOnServer
+      ? 'start the old store with its own settings and export it'
+      : 'export that folder with --offline';
   const loss = ` THE FILE LACKS ${counted(replaced.orders - orders, 'order')} of theirs, from number ${orders}. To lose none, ${remedy}, and import the result instead.`;
   const members = env === undefined ? "store's folders" : 'order replica and catalog';
-  return [`The old ${members} are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`];
+  const moved =
+    'THE NEW STORE IS ON LOCAL DISKS, but the old one was on PostgreSQL or etcd. To keep it there, repeat this import with --engine.';
+  return [
+    `The old ${members} are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`,
+    ...(replaced.wasOnServer && !engine ? [moved] : []),
+  ];
 }
 
 const catalogDefaults: Readonly<Record<string, number>> = { RESTOCK_LEVEL: 100, RESTOCK_INTERVAL_MS: 10_000 };

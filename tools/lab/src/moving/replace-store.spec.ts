@@ -34,7 +34,7 @@ describe('replacing the store on one machine', () => {
     const { replaced } = await replaceStore(dataDir, importInto);
 
     const archive = replaced?.folder ?? '';
-    expect(replaced?.orders).toBe(2);
+    expect(replaced).toMatchObject({ orders: 2, wasOnServer: true });
     expect(readdirSync(archive).sort()).toEqual(['order-1', 'order-2', 'store-name', 'store-retired']);
     expect(readdirSync(dataDir).sort()).toEqual(['backup', 'cluster-secret', 'order-1', basename(archive)]);
     expect(readFileSync(join(dataDir, 'cluster-secret'), 'utf8')).toBe('old');

@@ -42,7 +42,7 @@ export async function replaceStore(
     const lastOrders = await Promise.all(partsIn(folder).map((name) => lastOrderIn(join(folder, name, 'orders.csv'))));
     const orders = Math.max(...lastOrders) + 1;
     markRetired(folder, { by: 'import --replace', orders }, console.warn);
-    return { ...report, dataDir, replaced: { folder, orders } };
+    return { ...report, dataDir, replaced: { folder, orders, wasOnServer: existsSync(join(folder, 'store-name')) } };
   } catch (error) {
     throw asFileError(error);
   } finally {
