@@ -59,7 +59,7 @@ describe('connection options in the format of the pg driver', () => {
   ])('take the TLS mode from a URL with %s, whatever ssl and PGSSLMODE are', (query, mode) => {
     const connectionString = `postgres://db?${query}`;
 
-    for (const PGSSLMODE of [undefined, '', 'disable', 'allow', 'prefer', 'require', 'verify-full'])
+    for (const PGSSLMODE of [undefined, '', 'disable', 'allow', 'prefer', 'verify-full'])
       for (const ssl of [undefined, false, true])
         expect(parseConnectionOptions({ connectionString, ssl }, { PGSSLMODE }).tls.mode).toBe(mode);
   });
@@ -72,6 +72,10 @@ describe('connection options in the format of the pg driver', () => {
     ['sslrootcert=ca', {}, { PGSSLMODE: 'disable' }, { mode: 'verify-full' }],
     ['sslrootcert=ca', { ssl: false }, {}, { mode: 'verify-full' }],
     ['sslrootcert=ca', {}, { PGSSLMODE: 'verify-ca' }, { mode: 'verify-ca' }],
+    ['ssl=true', {}, { PGSSLMODE: 'no-verify' }, { mode: 'no-verify' }],
+    ['ssl=true', {}, { PGSSLMODE: 'require' }, { mode: 'require' }],
+    ['ssl=verify-full', {}, { PGSSLMODE: 'require' }, { mode: 'verify-full' }],
+    ['ssl=false', {}, { PGSSLMODE: 'require' }, { mode: 'disable' }],
     ['sslcert=own', {}, { PGSSLMODE: 'allow' }, { mode: 'prefer' }],
     ['channel_binding=require', {}, { PGCHANNELBINDING: 'disable' }, { channelBinding: 'require' }],
     ['', { enableChannelBinding: true }, { PGCHANNELBINDING: 'require' }, { channelBinding: 'require' }],

@@ -37,8 +37,10 @@ export function parsePostgresTls(
   const root = valueOf('sslrootcert');
   const { sslmode, ssl, channel_binding } = parameters;
   const fallback = modeOfSwitch(defaults['ssl'], root) ?? (environment['PGSSLMODE'] || undefined);
-  const isOverruled =
-    Boolean(ssl) || (impliesTls(parameters) && ['disable', 'allow'].includes(libpqSpelling(fallback ?? '')));
+  const fallbackMode = libpqSpelling(fallback ?? '');
+  // If the URL and `PGSSLMODE` both require TLS, the variable still selects how the certificate is verified.
+  const agrees = /^(true|1|on|yes|require)$/i.test(ssl ?? '') && /^(require|no-verify|verify-)/.test(fallbackMode);
+  const isOverruled = ssl ? !agrees : impliesTls(parameters) && ['disable', 'allow'].includes(fallbackMode);
   const channelBinding = channel_binding || environment['PGCHANNELBINDING'] || defaults['channel_binding'];
   return {
     mode: modeOf(sslmode || (!isOverruled && fallback) || modeOfSwitch(ssl, root), root),

@@ -68,8 +68,8 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  *   trusts the authorities in `sslrootcert`, or otherwise those of Node.js.
  * - `sslmode=false` means `disable`, and `sslmode=true` means `verify-full`. The parameter `ssl` accepts the same values,
  *   but `ssl=require` verifies the certificate and the host name.
- * - `PGSSLMODE` applies only if the URL has neither `sslmode` nor `ssl`. It cannot turn TLS off for a URL that names a
- *   certificate.
+ * - `PGSSLMODE` applies only if the URL has no `sslmode`. It cannot turn TLS on or off against the URL's `ssl`, nor off
+ *   for a URL that names a certificate.
  *
  * The URL may lead to PgBouncer, in session or transaction mode. The engine leaves nothing behind in sessions that the
  * application also uses. Through a pooler, instances poll instead of receiving notifications.
