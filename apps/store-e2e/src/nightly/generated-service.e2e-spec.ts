@@ -191,9 +191,7 @@ describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
     );
     await expectSuccess('nx run docs:reference');
 
-    await expectSuccess(
-      'jest --workerIdleMemoryLimit 1GB apps/frontend apps/catalog apps/order libs/contracts libs/domain settings-files',
-    );
+    await expectSuccess('jest apps/frontend apps/catalog apps/order libs/contracts libs/domain settings-files');
   });
 
   it('leave data that the unchanged catalog rejects without a stack trace', async () => {

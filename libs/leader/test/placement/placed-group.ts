@@ -50,6 +50,8 @@ export class PlacedGroup extends Machines {
   readonly acknowledged: number[] = [];
   /** The members whose processes use a whole core. */
   readonly busy = new Set<string>();
+  /** The members behind a proxy that denies all calls to them. */
+  readonly denied = new Set<string>();
   private readonly connections: { readonly ends: readonly string[]; isForgotten: boolean }[] = [];
   private readonly violations: string[] = [];
 
@@ -175,8 +177,9 @@ export class PlacedGroup extends Machines {
         const reply = await this.call<MeasurementsReply>({ from, to, timeoutMs: exchangeTimeoutMs }, () => {
           const receiver = this.members.get(to);
           if (receiver === undefined || connection.isForgotten) return undefined;
+          if (this.denied.has(to)) return { kind: 'rejected' };
           const measurements = receiver.replica.placement?.exchange(own);
-          return measurements ? { kind: 'measurements', measurements } : { kind: 'unsupported' };
+          return measurements ? { kind: 'measurements', measurements } : { kind: 'rejected' };
         });
         if (reply === undefined) connection.isForgotten = false;
         return reply ?? { kind: 'silent' };

@@ -65,6 +65,7 @@ async function expectReplaced(group: PlacedGroup, sick = 'm1'): Promise<void> {
 describe('a leader is replaced within 20 s, and does not return,', () => {
   describe.each<[string, Fault, GroupShape[]]>([
     ['if it cannot be called', cannotBeCalled('m1'), majorities],
+    ['if a proxy denies the calls to it', (group) => group.denied.add('m1'), threes],
     ['if it cannot call', slowCalls((from) => from === 'm1', Infinity), majorities],
     ['if it has no contact in either direction', slowCalls(m1, Infinity), threes],
     ['if its links suddenly take 2 s', slowCalls(m1, 2000), threes],

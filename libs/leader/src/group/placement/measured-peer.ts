@@ -60,9 +60,11 @@ export class MeasuredPeer {
     if (!timer.begin(clock.now(), isUnsupported ? unsupportedIntervalMs : intervalMs)) return;
     timer.sent(clock.now());
     const reply = await this.channel.exchange(own());
-    this.outcome = reply.kind;
+    // A member whose own calls arrive does take part, so something else rejects the calls to its address.
+    const rejection = this.report === undefined ? 'unsupported' : 'failed';
+    this.outcome = reply.kind === 'rejected' ? rejection : reply.kind;
     timer.ended(clock.now(), reply.kind === 'measurements' ? 0 : exchangeTimeoutMs);
     if (reply.kind === 'measurements') this.received(reply.measurements);
-    if (reply.kind === 'unsupported') timer.forget();
+    if (this.outcome === 'unsupported') timer.forget();
   }
 }

@@ -29,10 +29,11 @@ export class OwnDelays {
     return first !== undefined && last !== undefined && last.cpuMs - first.cpuMs >= busyShare * (last.at - first.at);
   }
 
-  /** The delay of a call that this process's own work explains. */
+  /** The delay of a call that this process's own work explains. An occasional pause explains no lasting delay. */
   get busyMs(): number {
-    if (!this.isBusy) return 0;
-    return turnsPerCall * Math.max(...this.ticks.map(({ lateMs }) => lateMs));
+    const lateMs = this.ticks.reduce((sum, tick) => sum + tick.lateMs, 0);
+    if (!this.isBusy || lateMs < memoryMs / 4) return 0;
+    return turnsPerCall * Math.max(...this.ticks.map((tick) => tick.lateMs));
   }
 
   /** The longest recent stall, if the process has stalled repeatedly and for most of the time. */

@@ -1,4 +1,4 @@
-import type { Timer } from '../../primitives/clock.js';
+import { checkIntervalOn, type Timer } from '../../primitives/clock.js';
 import type { Measurements, PeerAddress } from '../../wire/calls/measurements.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { advantage, betterConnected, type PlacementView, slowCallMs, slowReadMs } from './better-placed.js';
@@ -43,7 +43,7 @@ export class PlacementMonitor {
 
   start(delayMs = tickMs): void {
     const { clock } = this.replica.ports;
-    const dueAt = clock.now() + delayMs;
+    const dueAt = clock.now() + checkIntervalOn(clock, delayMs);
     this.timer = clock.setTimer(dueAt, () => {
       const now = clock.now();
       this.delays.ticked({ at: now, lateMs: now - dueAt, cpuMs: this.ports.cpuMs() });

@@ -74,6 +74,7 @@ const calls: readonly (readonly [route: string, body?: object])[] = [
   ['job-requests', { kind: 'pause', job: 'remind', timeoutMs: 1000 }],
   ['reports', { report: {} }],
   ['service-calls', {}],
+  ['measurements', {}],
 ];
 
 function call(url: string, route: string, body?: object): Promise<Response> {

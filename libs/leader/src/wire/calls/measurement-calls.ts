@@ -1,3 +1,4 @@
+import { wrongReceiverStatuses } from '../transport/member-rejections.js';
 import type { HttpMemberCalls } from './member-calls.js';
 import {
   exchangeTimeoutMs,
@@ -51,9 +52,9 @@ export class MeasurementCalls {
         exchangeTimeoutMs,
       );
       if (status > 500) return { kind: 'failed' };
-      return isMeasurements(json) && json.id === this.peer.id
-        ? { kind: 'measurements', measurements: json }
-        : { kind: 'unsupported' };
+      if (!isMeasurements(json)) return { kind: wrongReceiverStatuses.has(status) ? 'rejected' : 'unsupported' };
+      if (json.id === this.peer.id) return { kind: 'measurements', measurements: json };
+      return { kind: json.url === this.peer.url ? 'unsupported' : 'rejected' };
     } catch (error) {
       const { name, code } = error as NodeJS.ErrnoException;
       return { kind: name === 'TimeoutError' || silentCodes.has(code) ? 'silent' : 'failed' };

@@ -13,7 +13,10 @@ export interface Measurements extends PeerAddress {
   readonly serverCallMs?: number | undefined;
   /** The duration of an empty read from the log server. It is measured only while some calls are slow. */
   readonly serverReadMs?: number | undefined;
-  /** Whether the sender could serve as leader. It checks that only while the leader is slow. */
+  /**
+   * Whether the sender could serve as leader. It checks that only while the leader is slow. Otherwise, in a group without
+   * a member list, it states whether its options allow it to lead.
+   */
   readonly canLead: boolean;
 }
 
@@ -23,8 +26,10 @@ export type MeasurementsReply =
   | { readonly kind: 'silent' }
   /** The connection was refused or closed, or a proxy could not pass the call on. */
   | { readonly kind: 'failed' }
-  /** The receiver does not take part, for example because it runs an earlier release. */
-  | { readonly kind: 'unsupported' };
+  /** The receiver does not take part, for example because it is another worker on the member's port. */
+  | { readonly kind: 'unsupported' }
+  /** The receiver is an earlier release, another process or a proxy that denies the call. */
+  | { readonly kind: 'rejected' };
 
 /** The timeout of an exchange. A failed call counts as having taken this long. */
 export const exchangeTimeoutMs = 3000;

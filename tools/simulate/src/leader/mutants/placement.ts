@@ -142,6 +142,6 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     description: 'After a timeout, later calls use the other dead connections.',
     rule: 'A timeout closes the idle connections to that member.',
     where: 'wire/calls/stale-connections.integration › use none of the old',
-    edits: [['wire/calls/member-calls.ts', 'if (signal.aborted) this.discard(member, pool);', '']],
+    edits: [['wire/calls/member-calls.ts', 'signal.aborted && ', 'false && ']],
   },
 ]);
