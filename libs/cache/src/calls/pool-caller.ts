@@ -1,5 +1,3 @@
-import { type Dispatcher, Pool } from 'undici/index.js';
-
 import type { CallAuthentication } from './call-authenticator.js';
 import {
   ResponseTooLargeError,
@@ -8,6 +6,7 @@ import {
   type HttpCall,
   type HttpCaller,
 } from './http-caller.js';
+import { type Dispatcher, Pool } from './undici.js';
 
 const responseBytesMax = 1024 * 1024;
 const noBytes = Buffer.alloc(0);

@@ -1,5 +1,3 @@
-import { type Dispatcher, Pool } from 'undici/index.js';
-
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
   errorBeforeSending,
@@ -18,6 +16,7 @@ import {
   type TransportError,
   UnexpectedAnswerError,
 } from './transport-error.js';
+import { type Dispatcher, Pool } from './undici.js';
 
 export interface UndiciTransportOptions extends TransportOptions {
   /**

@@ -1,5 +1,5 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { Agent, buildConnector } from 'undici/index.js';
+import { Agent, buildConnector, type Connector } from '../../primitives/undici.js';
 import type { EtcdAddress } from './etcd-address.js';
 import { type EtcdCredentials, type EtcdPasswordFile, passwordOf } from './etcd-credentials.js';
 import { type EtcdError, failureOfAll, whileConnecting } from './etcd-error.js';
@@ -41,7 +41,7 @@ export class EtcdGateway {
   ) {
     const { address, callMs, callMsMax, tls, credentials } = options;
     this.timeouts = new EtcdTimeouts({ minMs: callMs, maxMs: callMsMax });
-    const connector = (): buildConnector.connector =>
+    const connector = (): Connector =>
       buildConnector({ timeout: this.timeouts.msOf('/v3/kv/txn'), secureContext: secureContextOf(tls) });
     // Read the TLS files now, so that a missing file makes startup fail.
     connector();

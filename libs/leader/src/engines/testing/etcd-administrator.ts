@@ -1,4 +1,4 @@
-import { request } from 'undici/index.js';
+import { Agent } from '../../primitives/undici.js';
 import type { TestAuthority } from './certificates.js';
 import type { TestServer } from './server-process.js';
 
@@ -6,6 +6,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /** Manages the users of a test etcd server. Each user's initial password is the username. */
 export class EtcdAdministrator {
+  private readonly agent = new Agent();
   private readonly origin: string;
 
   constructor(private readonly server: TestServer) {
@@ -71,7 +72,9 @@ export class EtcdAdministrator {
   }
 
   private async call<Answer>(path: string, body: object, headers: Record<string, string> = {}): Promise<Answer> {
-    const response = await request(`${this.origin}/v3/${path}`, {
+    const response = await this.agent.request({
+      origin: this.origin,
+      path: `/v3/${path}`,
       method: 'POST',
       headers,
       body: JSON.stringify(body),

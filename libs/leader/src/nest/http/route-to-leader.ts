@@ -1,10 +1,10 @@
 import { filter, firstValueFrom, of, timeout } from 'rxjs';
-import { Agent, Client, type Dispatcher } from 'undici/index.js';
 import type { Election, ElectionState } from '../../group/election/election.js';
 import type { ServerSlowness } from '../../group/runtime/group-engine.js';
 import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
+import { Agent, Client, type Dispatcher } from '../../primitives/undici.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { ClientRequest } from './forwarded-headers.js';
 import { toHttp } from './leader-error-response.js';

@@ -1,5 +1,5 @@
-import { type Dispatcher, Pool } from 'undici/index.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
+import { type Dispatcher, Pool } from '../../primitives/undici.js';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
 import { keepAliveDelayMs } from '../../primitives/keep-alive.js';

@@ -1,4 +1,4 @@
-import { Client, type Dispatcher } from 'undici/index.js';
+import { Client, type Dispatcher } from '../../primitives/undici.js';
 import type { CallHeaders } from '../signing/call-authenticator.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
 import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
