@@ -5,6 +5,8 @@ import { join } from 'node:path';
 // The default import, because `pg` has named exports for ES modules only since 8.15.
 import pg from 'pg';
 
+import { replaceMethod } from './replace-method.js';
+
 export interface PgModule {
   readonly Client?: { readonly prototype?: object };
   readonly Pool?: { readonly prototype?: object };
@@ -39,10 +41,10 @@ export function findCopiesOfPg(found: (copy: PgModule) => void): PgSearch {
     if (!isStopped && entryOfPg.test(path)) found(module.exports as PgModule);
     return result;
   };
-  extensions['.js'] = loadAndInspect;
+  const restore = replaceMethod(extensions, '.js', loadAndInspect);
   const stop = (): void => {
     isStopped = true;
-    if (extensions['.js'] === loadAndInspect) extensions['.js'] = load;
+    restore?.();
   };
   return { isReliable, stop };
 }

@@ -4,6 +4,7 @@ import { statementOf, type Statement } from '../sql/statement.js';
 import { findCopiesOfPg, type PgSearch } from './pg-copies.js';
 import type { Read } from './read-scope.js';
 import type { ReadTracker } from './read-tracker.js';
+import { replaceMethod } from './replace-method.js';
 import { identify, identityOf, identitySql, type ServerIdentity } from './server-identity.js';
 import { Transactions } from './transactions.js';
 
@@ -102,10 +103,9 @@ export class PgDriver {
       const call: Call = (given) => original.apply(this, given);
       return isActive(this) ? around(this, parameters, call) : call(parameters);
     };
-    if (!Reflect.set(methods, name, wrapper)) return this.noteUntrackedCopy();
-    // Store a function that restores the original method. If other instrumentation has wrapped the method in the
-    // meantime, this wrapper stays in place and only forwards calls.
-    this.wrapped.set(methods, () => methods[name] === wrapper && (methods[name] = original));
+    const restore = replaceMethod(methods, name, wrapper);
+    if (restore === undefined) return this.noteUntrackedCopy();
+    this.wrapped.set(methods, restore);
   }
 
   private connect(parameters: unknown[], call: Call): unknown {
