@@ -1,6 +1,7 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { LruSlots } from '../core/slots/lru-slots.js';
 import { callerContext, isInFlight, type Caller } from '../serving/callers.js';
+import { afterResponse } from '../serving/response/after-response.js';
 import { OpenMisses } from './open-misses.js';
 import { latestRead, readsInContext, type Read } from './reads-in-context.js';
 
@@ -111,7 +112,7 @@ export class AwaitedSets {
   private follow(caller: Caller): void {
     const misses = new OpenMisses();
     this.byCaller.set(caller, misses);
-    caller.response.once('close', () => {
+    afterResponse(caller.response, () => {
       for (const miss of misses) this.inRequests.delete(miss);
     });
   }

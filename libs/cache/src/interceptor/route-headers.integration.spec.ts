@@ -11,6 +11,7 @@ import {
   Param,
   Req,
   Res,
+  StreamableFile,
   UseGuards,
   UseInterceptors,
   type CanActivate,
@@ -116,6 +117,9 @@ class OwnController {
   @Get('cold/:id') @Cached() cold(@Param('id') id: string) {
     return [id];
   }
+  @Get('file') @Cached() file() {
+    return new StreamableFile(Buffer.from('["tux"]'));
+  }
   @Get('cookie') @Cached() cookie() {
     return [];
   }
@@ -170,6 +174,17 @@ describe.each([
     }
     return result;
   }
+
+  it('stays within the listener limit of a response that loads a file and that a request logger watches', async () => {
+    const counts: number[] = [];
+    app.getHttpServer().prependOnceListener('request', (_request: unknown, response: ServerResponse) => {
+      response.on('newListener', (event: string) => counts.push(response.listenerCount(event) + 1));
+      for (const event of ['close', 'finish']) response.on(event, () => undefined);
+    });
+
+    expect(await get('own/file')).toMatchObject({ value: 'tux', isHit: false });
+    expect(Math.max(...counts)).toBeLessThanOrEqual(10);
+  });
 
   it.each([
     ['own/path', 'x-tenant'],

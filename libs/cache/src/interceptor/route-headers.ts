@@ -1,7 +1,9 @@
-import { finished, Stream, type Writable } from 'node:stream';
+import type { ServerResponse } from 'node:http';
+import { Stream } from 'node:stream';
 
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { afterResponse } from '../serving/response/after-response.js';
 import type { CachedResponse } from '../serving/response/cached-response.js';
 import { learnLifetime } from '../serving/response/client-lifetime.js';
 import { namesIn } from '../serving/response/merged-vary.js';
@@ -66,7 +68,7 @@ export function learnVary(runtime: CacheRuntime, { key, options, response, varyB
   // An outer interceptor or a hook can still add to `Vary`, or set a lifetime, after the cache has stored the result.
   const { raw = response } = Object(response) as AnyResponse;
   if (raw instanceof Stream)
-    finished(raw as Writable, () => {
+    afterResponse(raw as ServerResponse, () => {
       const headers = (response as AnyResponse).getHeaders?.() ?? {};
       learn(withoutMiddleware(namesIn(String(headers['vary'] ?? ''))));
       learnLifetime(options, headers);

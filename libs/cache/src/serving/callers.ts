@@ -4,7 +4,7 @@ import type { ServerResponse } from 'node:http';
 /** An HTTP request, as the framework passes it to guards, and its Node.js response. */
 export interface Caller {
   readonly request: object;
-  readonly response: Pick<ServerResponse, 'writableEnded' | 'destroyed' | 'once'>;
+  readonly response: ServerResponse;
 }
 
 export interface CallerContext {
