@@ -61,6 +61,7 @@ export function copyFixtures(
     | 'bridge'
     | 'bundled'
     | 'generated'
+    | 'host'
     | 'integrations'
     | 'metrics'
     | 'nest10'
