@@ -91,7 +91,11 @@ export default tseslint.config(
       'no-restricted-syntax': ['error', ...bannedSyntax],
       'no-restricted-imports': [
         'error',
-        { name: 'undici', message: 'Bun has an imitation of it that keeps no connections: import undici/index.js.' },
+        {
+          name: 'undici',
+          message:
+            'Bun has an imitation of it that keeps no connections: import undici/index.js, or in a library its own undici.js.',
+        },
       ],
     },
   },
