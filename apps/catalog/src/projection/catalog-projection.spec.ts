@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { productFields } from '@toystore/contracts';
 import { Logger } from '@nestjs/common';
 import type { LeaderHealthIndicator } from '@quorumkit/leader';
 import { StockStateMachine } from '@toystore/domain/catalog';
@@ -26,6 +27,8 @@ async function run({ index, quantity, hasQuorum }: { index: number; quantity: nu
   await projection.onApplicationShutdown();
 }
 
+const gaps = ','.repeat(productFields().length);
+
 /** Returns the row of each CSV file, with that of `catalog.csv` last. */
 async function rows() {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.csv')).sort();
@@ -36,7 +39,7 @@ describe('CatalogProjection (writes catalog.csv)', () => {
   it('replaces the file with a later state', async () => {
     await run({ index: 10, quantity: 2, hasQuorum: false });
 
-    expect(await rows()).toEqual(['tux,2,1.00']);
+    expect(await rows()).toEqual([`tux,2,1.00${gaps}`]);
   });
 
   it.each(['known', 'unknown'])('keeps a file whose index is %s while the member is behind', async (index) => {
@@ -44,12 +47,12 @@ describe('CatalogProjection (writes catalog.csv)', () => {
 
     await run({ index: 2, quantity: 10, hasQuorum: false });
 
-    expect(await rows()).toEqual(['tux,3,1.00']);
+    expect(await rows()).toEqual([`tux,3,1.00${gaps}`]);
   });
 
   it('archives the file if the whole group has returned to an earlier state', async () => {
     await run({ index: 2, quantity: 10, hasQuorum: true });
 
-    expect(await rows()).toEqual(['tux,3,1.00', 'tux,10,1.00']);
+    expect(await rows()).toEqual([`tux,3,1.00${gaps}`, `tux,10,1.00${gaps}`]);
   });
 });

@@ -191,7 +191,9 @@ describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
     );
     await expectSuccess('nx run docs:reference');
 
-    await expectSuccess('jest apps/frontend apps/catalog apps/order libs/contracts libs/domain settings-files');
+    await expectSuccess(
+      'jest api-document settings-files app.module.integration corrections projection product-fields field-gate',
+    );
   });
 
   it('leave data that the unchanged catalog rejects without a stack trace', async () => {

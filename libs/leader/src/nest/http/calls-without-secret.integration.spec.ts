@@ -161,7 +161,8 @@ it('the calls of this file cover every route but status and fitness', () => {
     const port = await freePort();
     const url = `http://127.0.0.1:${port}`;
     const leader = LeaderModule.forRoot({ ...group, members: [{ id: 'a', url }], listen: { port }, metrics: false });
-    const module = { module: class {}, imports: [leader], providers: [Reminders] };
+    // With a hook, the startup waits for the server however slow it is, and so the listener is open afterwards.
+    const module = { module: class {}, imports: [leader], providers: [Reminders, Hook] };
     const worker = await NestFactory.createApplicationContext(module, { logger: false });
     afterTest(() => worker.close());
 
