@@ -15,8 +15,6 @@ interface Link {
   failure?: Error | undefined;
   alter?: (response: CallResponse) => Promise<CallResponse>;
   readonly calls: string[];
-  /** If set, collects the writing instance's calls to the leader, and their responses. */
-  readonly sent?: object[];
 }
 
 const started: InstanceInMemory[] = [];
@@ -32,7 +30,6 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
       link.calls.push(call.kind);
       if (link.failure) return Promise.reject(link.failure);
       const response = leader.instance.handleCall(term, call);
-      if (link.sent) void response.then((received) => link.sent?.push(call, received));
       return link.alter ? response.then(link.alter) : response;
     },
     hangUp: () => undefined,
@@ -173,17 +170,6 @@ describe('mutate() on a cache that runs on several instances', () => {
     const { writer } = await twoInstances();
 
     await expect(writer.mutate(key, () => 12)).rejects.toThrow(advice);
-  });
-
-  it('stays compatible with instances of release 0.2.0 by sending the message fields that they require', async () => {
-    const sent: object[] = [];
-    const link: Link = { calls: [], sent };
-    const { leader } = await twoInstances({}, link);
-
-    await leader.cache.mutate('toys/tux', () => 12);
-
-    expect(sent).toContainEqual(expect.objectContaining({ kind: 'register', keepsHoldOffs: true }));
-    expect(sent).toContainEqual(expect.objectContaining({ kind: 'known', isComplete: true }));
   });
 });
 

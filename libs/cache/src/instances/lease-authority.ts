@@ -219,7 +219,7 @@ export class LeaseAuthority {
   private pollResponseOf(session: SubscribedSession): CallResponse {
     const invalidations = allPendingOf(session, this.digests);
     const holdOffs = this.holdOffs.remaining(invalidations.map(({ key }) => key));
-    return { kind: 'known', leaseMs: 0, invalidations, isComplete: true, holdOffs };
+    return { kind: 'known', leaseMs: 0, invalidations, holdOffs };
   }
 
   private settleAgainAt(at: number): void {

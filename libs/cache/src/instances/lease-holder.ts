@@ -78,7 +78,7 @@ export class LeaseHolder {
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
 
-    const outcome = await this.leader.sendRenewal({ kind: 'register', session, keepsHoldOffs: true, url: this.url() });
+    const outcome = await this.leader.sendRenewal({ kind: 'register', session, url: this.url() });
 
     if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
       counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;

@@ -91,7 +91,7 @@ export type Call =
   | {
       readonly kind: 'register';
       readonly session: string;
-      /** Needed only for compatibility: a leader that runs release 0.2.0 rejects a lease request without this field. */
+      /** @deprecated Neither sent nor read. Declared only because the exported `InstanceGroup` has had it. */
       readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }
@@ -116,10 +116,7 @@ export type CallResponse =
       readonly kind: 'known';
       readonly leaseMs: number;
       readonly invalidations: readonly Invalidation[];
-      /**
-       * Set in the response to a poll, for compatibility. Without it, an instance that runs release 0.2.0 empties its
-       * cache when it receives 256 keys or more.
-       */
+      /** @deprecated Neither sent nor read. Declared only because the exported `InstanceGroup` has had it. */
       readonly isComplete?: true;
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];

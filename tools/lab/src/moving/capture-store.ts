@@ -40,10 +40,7 @@ const retryDelayMs = 1_000;
 export async function captureStore(leaders: SourceMembers): Promise<StoreCapture> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await withHold(leaders, captureAndRelease).catch((error: unknown) => {
-        if (statusOf(error) !== 404) throw error;
-        return withHold(leaders, downloadAndRelease);
-      });
+      return await captureDuringHold(leaders);
     } catch (error) {
       // In a large store, the captures of concurrent exports can outlast this export's hold.
       if (statusOf(error) !== 409 || attempt === attemptsMax) throw error;
@@ -52,15 +49,11 @@ export async function captureStore(leaders: SourceMembers): Promise<StoreCapture
   }
 }
 
-/** Pauses orders and calls `read`, which ends the hold unless it fails. `query` identifies the hold. */
-async function withHold(
-  leaders: SourceMembers,
-  read: (leaders: SourceMembers, query: string) => Promise<StoreCapture>,
-): Promise<StoreCapture> {
+async function captureDuringHold(leaders: SourceMembers): Promise<StoreCapture> {
   const query = `?id=${randomUUID()}`;
   await request(leaders.orders, 'POST', orderRoutes.hold + query);
   try {
-    return await read(leaders, query);
+    return await captureAndRelease(leaders, query);
   } catch (error) {
     // If this request fails too, the hold has ended or will expire.
     await request(leaders.orders, 'DELETE', orderRoutes.hold + query).catch(() => undefined);
@@ -68,6 +61,7 @@ async function withHold(
   }
 }
 
+/** `query` identifies the hold, which ends with the capture of the orders. */
 async function captureAndRelease({ orders, catalog }: SourceMembers, query: string): Promise<StoreCapture> {
   await request(catalog, 'POST', catalogRoutes.auditCapture + query);
   const [ofOrders, ofCatalog] = await Promise.all([
@@ -80,17 +74,6 @@ async function captureAndRelease({ orders, catalog }: SourceMembers, query: stri
   };
 }
 
-/** The services of earlier releases cannot capture their state, so it is downloaded during the hold. */
-async function downloadAndRelease(leaders: SourceMembers, query: string): Promise<StoreCapture> {
-  const [orders, catalog] = await Promise.all([
-    getJson(leaders.orders, orderRoutes.audit, OrderAudit),
-    getJson(leaders.catalog, catalogRoutes.audit, CatalogAudit),
-  ]);
-  const states = await readStates(leaders);
-  await request(leaders.orders, 'DELETE', orderRoutes.hold + query);
-  return { orders: { audit: orders, state: states.orders }, catalog: { audit: catalog, state: states.catalog } };
-}
-
 /** The orders are read first, so that the catalog's state contains the sale of each of them. */
 export async function readStates({ orders, catalog }: SourceMembers): Promise<StoreFile['states']> {
   return {
@@ -99,18 +82,9 @@ export async function readStates({ orders, catalog }: SourceMembers): Promise<St
   };
 }
 
-/** Returns a catalog's settings, or none if its release does not report them. */
 export async function readSettings(catalog: ServicePeer): Promise<ExportedSettings> {
-  try {
-    return validSettings(await getJson(catalog, catalogRoutes.auditSettings, SettingsAudit));
-  } catch (error) {
-    if (statusOf(error) === 404) return {};
-    throw error;
-  }
-}
-
-async function getJson<T extends object>(peer: ServicePeer, path: string, type: new () => T): Promise<T> {
-  return parsed(type, JSON.parse((await request(peer, 'GET', path)).toString('utf8')));
+  const body = await request(catalog, 'GET', catalogRoutes.auditSettings);
+  return validSettings(parsed(SettingsAudit, JSON.parse(body.toString('utf8'))));
 }
 
 function parsed<T extends object>(type: new () => T, value: unknown): T {
@@ -129,6 +103,8 @@ async function request(
     throw exportError(`the request to ${spec.name} failed: ${messageOf(cause)}`, cause);
   });
   if (status < 300) return body;
+  if (status === 404)
+    throw exportError(`${spec.name} lacks a route that this lab needs. Use the lab of the store's release.`);
   throw exportError(`${spec.name} responded with ${status}: ${body.toString('utf8', 0, 500)}`, { status });
 }
 

@@ -146,11 +146,7 @@ export function isSameGroup(a: ServiceStatus, b: ServiceStatus): boolean {
  */
 export function isOfOtherStore(service: ServiceStatus, all: readonly ServiceStatus[]): boolean {
   const members = all.filter(({ kind }) => kind === service.kind);
-  if (reportedGroup(service) === undefined) {
-    // Earlier releases report no origin. Their member of another import has data, but never finds the group's leader.
-    const isLeftOut = service.role === 'preCandidate' && (service.commitIndex ?? 0) > 0;
-    return isLeftOut && members.some(({ role, groupId }) => role === 'leader' && groupId?.startsWith('import-'));
-  }
+  if (reportedGroup(service) === undefined) return false;
   const sizeOf = (member: ServiceStatus): number => members.filter((other) => isSameGroup(member, other)).length;
   return members.some((other) => !isSameGroup(service, other) && sizeOf(other) > sizeOf(service));
 }

@@ -70,7 +70,6 @@ describe('the verdict of `status` on whether the store can sell', () => {
 describe('`status` on members of different stores', () => {
   it.each([
     ['has imported another backup', { groupId: null, origin: 'import-b' }, 'same backup'],
-    ['has done so with an earlier release', { groupId: null, role: 'preCandidate' }, 'same backup'],
     ['leads under an old STORE_NAME', { groupId: 'old', role: 'leader', term: 9, sharesLog: true }, 'STORE_NAME'],
   ])('names the member that %s, and not the leader', async (_, fields, remedy) => {
     const report = await statusOf({ 'order-3': { ...fields, commitIndex: 90 } });

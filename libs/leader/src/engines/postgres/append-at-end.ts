@@ -26,7 +26,7 @@ export function appendAtEndStatements({ table, group, after, id, record }: EndWr
     text: `SELECT slot FROM ${table} WHERE name = $1 AND slot > $2 AND id = $3`,
     values: [group, after.slot, id],
   };
-  // A writer of release 0.3.0 takes no lock, so the slot can still be taken.
+  // `SharedLog.append` takes no lock, so the slot can still be taken.
   const insert = `INSERT INTO ${table} SELECT $1, (SELECT max(slot) + 1 FROM ${table} WHERE name = $1), $3, $4
     WHERE EXISTS (SELECT FROM ${table} WHERE name = $1 AND slot = $2 AND id = $5) AND NOT EXISTS (${find.text})
     ON CONFLICT DO NOTHING RETURNING slot`;

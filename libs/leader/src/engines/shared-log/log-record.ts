@@ -24,8 +24,6 @@ export interface Claimant {
   readonly schema?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed leadership. */
   readonly isReluctant?: true;
-  /** Always written, because release 0.3.0 stores job requests in the database only for a leader that sets it. */
-  readonly readsRequests?: true;
 }
 
 /**

@@ -252,7 +252,7 @@ export class SharedLogReplica implements GroupEngine {
     checkSchema(this.end.record?.by);
     const driver = new SharedLogDriver(
       {
-        self: { id, url, priority, bootId, fingerprint, schema, readsRequests: true, pollMs: times?.pollMs },
+        self: { id, url, priority, bootId, fingerprint, schema, pollMs: times?.pollMs },
         leaseMs: times?.leaseMs ?? engine.leaseMs,
         leaseMsMax: engine.leaseMsMax,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),

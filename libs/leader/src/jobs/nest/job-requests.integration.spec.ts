@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { INestApplication, INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { decodeRecord } from '../../engines/shared-log/log-record.js';
 import type { Election, Fence } from '../../group/election/election.js';
 import type { JobRun } from '../job-views.js';
 import { backlogRequestsMax } from '../requests/request-log.js';
@@ -213,14 +212,6 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
 
     expect([response.status, await requestSlots()]).toEqual([200, 1]);
     expect(await worker.jobs.list()).toMatchObject([{ name: 'mail', paused: true }]);
-  });
-
-  it('are announced as supported in the records of the leader, without which release 0.3.0 would not store them', async () => {
-    await startWorker();
-
-    const [claim] = await engine.open('main').read(1, 1);
-
-    expect(claim && decodeRecord(claim.record).by).toMatchObject({ readsRequests: true });
   });
 
   it('are rejected immediately if the queue is full; if the leader rejects one that is already queued, a warning is logged', async () => {
