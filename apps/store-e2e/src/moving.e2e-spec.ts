@@ -64,25 +64,32 @@ describe('a store that is exported and imported', () => {
     }
   }, 600_000);
 
-  it('has the orders, idempotency keys and stock of the data folder that release 90fe840 exported', async () => {
-    const dataDir = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
-    ending.push(() => rm(dataDir, { recursive: true, force: true }));
-    const importFrom = fileURLToPath(new URL('../fixtures/export-2.toystore', import.meta.url));
-    const report = await readFile(new URL('../fixtures/data-11.json', import.meta.url), 'utf8');
-    const { orders, products, replicas } = JSON.parse(report) as VerifyReport;
+  it.each([
+    ['90fe840', 'export-2.toystore', 'data-11.json'],
+    ['ff3c7a8', 'export-3.toystore', 'data-12.json'],
+  ])(
+    'has the orders, idempotency keys and stock of the data folder that release %s exported',
+    async (_release, exported, verified) => {
+      const dataDir = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
+      ending.push(() => rm(dataDir, { recursive: true, force: true }));
+      const importFrom = fileURLToPath(new URL(`../fixtures/${exported}`, import.meta.url));
+      const report = await readFile(new URL(`../fixtures/${verified}`, import.meta.url), 'utf8');
+      const { orders, products, replicas } = JSON.parse(report) as VerifyReport;
 
-    const store = await startStore({ port: 'free', dataDir, importFrom, env: { RESTOCK_INTERVAL_MS: '3600000' } });
-    ending.push(() => store.stop());
+      const store = await startStore({ port: 'free', dataDir, importFrom, env: { RESTOCK_INTERVAL_MS: '3600000' } });
+      ending.push(() => store.stop());
 
-    expect(await store.verify()).toMatchObject({
-      ok: true,
-      orders,
-      products,
-      replicas: replicas.map(({ hash }) => ({ hash })),
-    });
-    expect(await placeOrder(store, 'stored-0')).toMatchObject({ orderNumber: 0, replayed: true, cost: 25.99 });
-    expect(await placeOrder(store, 'next')).toMatchObject({ orderNumber: orders, replayed: false });
-  }, 240_000);
+      expect(await store.verify()).toMatchObject({
+        ok: true,
+        orders,
+        products,
+        replicas: replicas.map(({ hash }) => ({ hash })),
+      });
+      expect(await placeOrder(store, 'stored-0')).toMatchObject({ orderNumber: 0, replayed: true, cost: 25.99 });
+      expect(await placeOrder(store, 'next')).toMatchObject({ orderNumber: orders, replayed: false });
+    },
+    240_000,
+  );
 
   it('is backed up under load without a failed request, and the backup has every order acknowledged before it', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-backup-'));

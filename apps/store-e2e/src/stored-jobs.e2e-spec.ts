@@ -113,7 +113,8 @@ async function releasedDatabase(release: DumpedRelease): Promise<Storage> {
   dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
   const name = release === 'f488cf2' ? 'jobs' : 'main';
   const storage: Storage = { name, dataDir, engine: postgres(server.url) };
-  return release === '90fe840' ? storage : { ...storage, auth: sharedSecret('x'.repeat(40)) };
+  const hasSecret = release === 'f488cf2' || release === 'aecdfe7';
+  return hasSecret ? { ...storage, auth: sharedSecret('x'.repeat(40)) } : storage;
 }
 
 async function lead(storage: Storage, provider: Type): Promise<INestApplication> {
@@ -225,4 +226,31 @@ for (const [place, isInstalled, open, unread] of storagesWithRetry) {
       expect(await outcomes()).toContain('failed');
     }, 120_000);
   });
+}
+
+const storagesWithCron = [
+  ['in a folder', true, () => folderFrom('jobs-5.tar.gz')],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('ff3c7a8')],
+] as const;
+
+for (const [place, isInstalled, open] of storagesWithCron) {
+  (isInstalled ? describe : describe.skip)(
+    `a job schedule that the earlier release ff3c7a8 has stored ${place}`,
+    () => {
+      it('keeps its history, and goes on running with its data', async () => {
+        const start = '2026-12-31T23:20:00Z';
+        const application = await lead({ ...(await open()), clock: new ClockAfterStoring(start) }, Mails);
+        const jobs = application.get(LeaderJobs);
+        const { sent } = application.get(Mails);
+
+        const history = await jobs.history('mail', { id: 'often' });
+        await until('the schedule has run twice', () => Promise.resolve(sent.length >= 2));
+
+        const stored = history.filter(({ startedAt }) => startedAt !== null && startedAt < new Date(start));
+        expect(stored).toContainEqual(expect.objectContaining({ outcome: 'done' }));
+        expect(sent.slice(0, 2)).toEqual([{ to: 'stored' }, { to: 'stored' }]);
+        expect(await jobs.list()).toContainEqual(expect.objectContaining({ id: 'often', schedule: '*/2 * * * * *' }));
+      }, 120_000);
+    },
+  );
 }

@@ -8,13 +8,18 @@ export function psql({ url }: TestServer, sql: string | Buffer): void {
   execFileSync('psql', ['--no-psqlrc', '--quiet', '--set=ON_ERROR_STOP=1', url], { input: sql });
 }
 
-const dumps = { f488cf2: 'postgres-1.sql.gz', aecdfe7: 'postgres-2.sql.gz', '90fe840': 'postgres-3.sql.gz' };
+const dumps = {
+  f488cf2: 'postgres-1.sql.gz',
+  aecdfe7: 'postgres-2.sql.gz',
+  '90fe840': 'postgres-3.sql.gz',
+  ff3c7a8: 'postgres-4.sql.gz',
+};
 
 export type DumpedRelease = keyof typeof dumps;
 
 /**
  * Restores a database that a release wrote. It contains the table `toys` with the cache's trigger, and a group.
- * The group is `jobs` in f488cf2, and `main` in later releases. Its secret is 40 times `x`, but it has none in 90fe840.
+ * The group is `jobs` in f488cf2, and `main` in later releases. Its secret is 40 times `x`, but it has none from 90fe840.
  */
 export function restoreReleasedDatabase(server: TestServer, release: DumpedRelease): void {
   psql(server, gunzipSync(readFileSync(new URL(`../fixtures/${dumps[release]}`, import.meta.url))));
