@@ -215,7 +215,8 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await until('the leader has stopped leading', () => !before.election.isLeader());
       const reportsOutage = ({ health }: Instance): boolean => {
         const [{ ready, obstacle } = { ready: true, obstacle: null }] = health.check();
-        const isNamed = obstacle?.why.startsWith(`${engineOf(server.url).server} does not take part (`) === true;
+        const isNamed =
+          obstacle?.why.startsWith(`${engineOf(server.url).server} is unavailable to this group (`) === true;
         return !ready && obstacle?.kind === 'logServer' && isNamed;
       };
       await until('every instance reports that the server is unavailable', () => instances.every(reportsOutage));
@@ -228,7 +229,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
         await until('the instance is ready again', () => health.isReady());
         // Expect one log line for the database outage and one for the recovery, or a few more if the machine stalls.
         expect([logs[0], logs.at(-1)]).toEqual([
-          expect.stringContaining('does not take part'),
+          expect.stringContaining('is unavailable to this group'),
           expect.stringContaining('is available to this group again'),
         ]);
         expect(logs.length).toBeLessThan(6);

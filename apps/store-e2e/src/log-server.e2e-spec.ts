@@ -45,7 +45,7 @@ interface Ready {
       });
       for (const { name } of members) {
         const log = await readFile(join(dataDir, name, 'service.log'), 'utf8');
-        expect(log.split('does not take part').length - 1).toBeLessThan(4);
+        expect(log.split('is unavailable to this group').length - 1).toBeLessThan(4);
       }
 
       await store.stop();

@@ -89,7 +89,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
       this.isFailing = false;
     } catch (error) {
       this.isStale = true;
-      if (!this.isFailing) this.logger.error(`${this.path} cannot be written and stays behind: ${String(error)}`);
+      if (!this.isFailing) this.logger.error(`${this.path} could not be updated and is out of date: ${String(error)}`);
       this.isFailing = true;
     }
   }

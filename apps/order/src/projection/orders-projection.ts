@@ -172,7 +172,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   private logFailure(error: unknown): void {
-    if (!this.failing) this.logger.error(`${this.path} cannot be written and stays behind: ${String(error)}`);
+    if (!this.failing) this.logger.error(`${this.path} could not be updated and is out of date: ${String(error)}`);
     this.failing = true;
   }
 

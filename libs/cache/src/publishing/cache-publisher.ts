@@ -419,7 +419,7 @@ export class CachePublisher implements OnApplicationShutdown {
     if (!this.failing.has(failed.session)) {
       this.failing.add(failed.session);
       this.logger.warn(
-        `DELETE ${failed.key} to ${failed.subscriber.id} failed: ${why}. Trying on until its lease ends.`,
+        `DELETE ${failed.key} to ${failed.subscriber.id} failed: ${why}. Retrying until the lease expires.`,
       );
     }
     this.parts.scheduler.after(retryDelaysMs[Math.min(attempt, retryDelaysMs.length - 1)] ?? 400, () => {

@@ -21,7 +21,7 @@ const leading: MemberReport = {
       commitIndex: 19,
       appliedIndex: 18,
       storage: 'full',
-      obstacle: { kind: 'logServer', why: 'PostgreSQL at 10.1.2.3:5432 does not take part' },
+      obstacle: { kind: 'logServer', why: 'PostgreSQL at 10.1.2.3:5432 is unavailable to this group' },
       history: 'some',
       leaderContactAgeMs: 0,
       configuration: null,

@@ -102,7 +102,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
     const old = responses.filter(({ commands = Infinity }) => commands < previousReleaseVersion).map(({ id }) => id);
     const rejection = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
     if (rejection !== undefined && rejection !== this.rejection)
-      this.logger.error(`An upgrade cannot go on: ${rejection}.`);
+      this.logger.error(`The upgrade is blocked: ${rejection}.`);
     this.rejection = rejection;
   }
 }
@@ -122,7 +122,7 @@ export function logVersionProvider(name: string): Provider {
 /** Builds the last part of an error message about a process whose release is too old to run alongside this one. */
 export function describeTooOld(who: string): string {
   return (
-    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.4.0). ` +
+    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.5.0). ` +
     'Older stores are upgraded through each release in turn, or are stopped first (docs/upgrading.md)'
   );
 }

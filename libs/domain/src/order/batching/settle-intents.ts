@@ -34,7 +34,7 @@ async function debitOldest(term: LeaderTerm, call: CatalogCall): Promise<Outcome
   }
   if (outcomes.length > 0) return { kind: 'outcomes', outcomes, version: reply.version };
   logger.error(
-    `The catalog reports the open intents ${debits.map(({ intent }) => intent).join(', ')} as settled: its memory belongs to another order log. They stay open.`,
+    `The catalog reports the open intents ${debits.map(({ intent }) => intent).join(', ')} as settled: its state comes from a different order log. The intents remain open.`,
   );
   return false;
 }

@@ -111,7 +111,7 @@ export class SharedLogReplica implements GroupEngine {
   get serverProblem(): string | undefined {
     const { problem } = this.health;
     if (problem === undefined) return this.settings.census?.problem;
-    return `${this.settings.engine.server} does not take part (${problem})`;
+    return `${this.settings.engine.server} is unavailable to this group (${problem})`;
   }
 
   get slowness(): ServerSlowness | undefined {

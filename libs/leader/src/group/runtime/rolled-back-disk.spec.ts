@@ -105,7 +105,7 @@ describe('a follower whose disk was rolled back', () => {
 
     expect(describeTrace(event)).toMatchObject({
       level: 'error',
-      text: expect.stringMatching(new RegExp(`^${victim} lacks entries .* empty its folder`)),
+      text: expect.stringMatching(new RegExp(`^${victim} has lost acknowledged entries: .* empty its folder`)),
     });
     expect(await registry.metrics()).toMatch(/leader_follower_rollbacks_total\{.*peer="r\d"\} 1/);
   });

@@ -35,7 +35,7 @@ describe('a real process whose disk fails an fsync of the log', () => {
 
       expect({ exitCode, log }).toMatchObject({
         exitCode: 1,
-        log: expect.stringMatching(/cannot keep its promises.*Could not sync in/s),
+        log: expect.stringMatching(/exits after a fatal error.*Could not sync in/s),
       });
       expect(lines.filter((line) => line.startsWith('acknowledged'))).toHaveLength(10);
       expect(lines).toContain('failing');

@@ -407,7 +407,7 @@ export class LeaderGroups
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else
           this.logger.warn(
-            `[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader${group.jobs.isUsed ? ', and jobs do not run' : ''}`,
+            `[${name}] ${server} is unavailable to this group (${problem}); until it recovers, the group has no stable leader${group.jobs.isUsed ? ', and jobs do not run' : ''}`,
           );
       },
       serverAdvice: (message) => this.logger.warn(`[${name}] ${server}: ${message}`),
@@ -426,7 +426,7 @@ export class LeaderGroups
     const details = error instanceof LaterCommandError ? error.message : (error.stack ?? error.message);
     // Custom loggers, and that of NestJS 10.0, may lack the level `fatal`.
     this.logger[this.logger.fatal === undefined ? 'error' : 'fatal']?.(
-      `[${group}] this replica cannot keep its promises any more and ends its process: ${details}`,
+      `[${group}] this replica exits after a fatal error: ${details}`,
     );
     process.exit(1);
   }

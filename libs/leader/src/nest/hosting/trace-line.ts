@@ -31,20 +31,20 @@ export function describeTrace(event: TraceEvent): TraceLine {
     case 'logTruncated':
       return { level: 'log', text: `removed uncommitted entries from index ${event.from} on (term ${event.term})` };
     case 'leaderForgotten':
-      return { level: 'log', text: `gives up on leader ${event.leader ?? 'unknown'} of term ${event.term}` };
+      return { level: 'log', text: `stops following leader ${event.leader ?? 'unknown'} of term ${event.term}` };
     case 'nominationRefused':
       return { level: 'debug', text: `rejects a nomination in term ${event.term}: ${event.why}` };
     case 'transferStarted':
       return { level: 'log', text: `transfers leadership of term ${event.term} to ${event.target}` };
     case 'transferAborted':
-      return { level: 'log', text: `gives up handing leadership to ${event.target}: ${event.why}` };
+      return { level: 'log', text: `aborts the leadership transfer to ${event.target}: ${event.why}` };
     case 'followerRegressed':
       return {
         level: 'error',
         text:
-          `${event.peer} lacks entries that it had confirmed: its log ends before ${event.conflictIndex}, it had ${event.matchIndex}. ` +
-          'Its disk was rolled back, or an older copy of its folder was put in place, and votes may be forgotten with it. ' +
-          'It is sent everything again. Stop it, empty its folder and start it: then it counts for nothing until it has everything.',
+          `${event.peer} has lost acknowledged entries: its log ends before ${event.conflictIndex}, but it had acknowledged index ${event.matchIndex}. ` +
+          'Its disk was rolled back, or its folder was replaced by an older copy, so it may also have lost its votes. ' +
+          'The leader resends the entries. Stop the member, empty its folder and start it again. It then does not count towards a quorum until it has caught up.',
       };
     case 'memberLostStore':
       return {

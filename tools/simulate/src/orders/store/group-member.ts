@@ -78,6 +78,6 @@ export abstract class GroupMember<Run extends { readonly hosted: Hosted }> imple
   }
 
   protected fail(error: Error): void {
-    this.store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
+    this.store.ends(this, `fatal error: ${error.stack ?? error.message}`);
   }
 }
