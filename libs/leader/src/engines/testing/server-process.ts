@@ -1,8 +1,9 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../testing/free-port.js';
 
@@ -63,14 +64,37 @@ export interface PostgresSetup {
   readonly access?: readonly string[];
 }
 
-export function startPostgres(setup?: PostgresSetup): Promise<TestServer> {
+export async function startPostgres(setup?: PostgresSetup): Promise<TestServer> {
+  return startPostgresOn(['cp', '-Rp', emptyCluster()], setup);
+}
+
+/**
+ * Returns a data directory to copy, which is several times faster than `initdb`. Its name identifies this process,
+ * because Jest loads this module anew for each test file.
+ */
+function emptyCluster(): string {
+  const folder = join(tmpdir(), `postgres-template-${process.pid}-${performance.timeOrigin}`);
+  const data = join(folder, 'data');
+  if (existsSync(data)) return data;
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  afterThisProcess(['rm', '-rf', folder]);
   const options = ['-U', 'test', '--auth=trust', '--no-sync', '-E', 'UTF8', '--locale=C'];
-  return startPostgresOn(programs.initdb ?? '', options, setup);
+  return createDataIn(folder, [programs.initdb ?? '', ...options, '-D']);
+}
+
+/** Runs a command that takes the new data directory as its last argument, and returns that directory. */
+function createDataIn(folder: string, [command = '', ...args]: readonly string[]): string {
+  const user = unprivileged();
+  if (user !== undefined) chownSync(folder, user.uid, user.gid);
+  const data = join(folder, 'data');
+  const made = spawnSync(command, [...args, data], { ...user, cwd: folder, encoding: 'utf8' });
+  if (made.status !== 0) throw new Error(`${command} failed: ${made.stderr}`);
+  return data;
 }
 
 /** Starts a standby that replicates `primary` and can be promoted. */
 export function startStandby(primary: TestServer): Promise<TestServer> {
-  return startPostgresOn(programs.basebackup ?? '', ['-d', primary.url, '-R', '--no-sync', '-c', 'fast']);
+  return startPostgresOn([programs.basebackup ?? '', '-d', primary.url, '-R', '--no-sync', '-c', 'fast', '-D']);
 }
 
 /**
@@ -86,19 +110,15 @@ export async function startPostgresPair(
   return { primary, standby };
 }
 
-/** @param make - The program that creates the data directory. */
+/** @param make - The command that creates the data directory. */
 async function startPostgresOn(
-  make: string,
-  options: readonly string[],
+  make: readonly string[],
   { settings = [], language, access = [] }: PostgresSetup = {},
 ): Promise<TestServer> {
   const { postgres = '' } = programs;
   const folder = mkdtempSync(join(tmpdir(), 'postgres-'));
   const user = unprivileged();
-  if (user !== undefined) chownSync(folder, user.uid, user.gid);
-  const data = join(folder, 'data');
-  const made = spawnSync(make, ['-D', data, ...options], { ...user, cwd: folder, encoding: 'utf8' });
-  if (made.status !== 0) throw new Error(`${make} failed: ${made.stderr}`);
+  const data = createDataIn(folder, make);
   const rules = join(data, 'pg_hba.conf');
   if (access.length > 0) writeFileSync(rules, [...access, readFileSync(rules, 'utf8')].join('\n'));
   const port = await freePort();
@@ -213,16 +233,21 @@ function launched({ command, args, folder, user, env }: Program, ready: RegExp):
   });
 }
 
-/**
- * Ensures that the server ends even if the test process is killed. A shell kills the server when its standard input,
- * which this process holds open, is closed.
- */
 function endWithThisProcess(server: ChildProcess): void {
   if (server.pid === undefined) return;
-  const guard = spawn('sh', ['-c', `cat >/dev/null; kill -9 -${server.pid}`], {
+  const guard = afterThisProcess(['kill', '-9', `-${server.pid}`]);
+  server.once('exit', () => guard.kill('SIGKILL'));
+}
+
+/**
+ * Runs a command when this process has ended, even if it was killed. A shell waits until its standard input, which this
+ * process holds open, is closed.
+ */
+function afterThisProcess(command: readonly string[]): ChildProcess {
+  const guard = spawn('sh', ['-c', 'cat >/dev/null; "$@"', 'sh', ...command], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });
-  server.once('exit', () => guard.kill('SIGKILL'));
   guard.unref();
+  return guard;
 }
