@@ -1,4 +1,4 @@
-// Adds up the counts that Jest's runs have written since `npm test` started.
+// Adds up the counts that Jest's runs have written.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeSkips } from './jest/platforms.js';
@@ -13,9 +13,10 @@ export function countFiles() {
     .filter((file) => /counts-.*\.json$/.test(file));
 }
 
+export const readCounts = (files) => files.map((file) => JSON.parse(readFileSync(file, 'utf8')));
+
 /** Prints `N passed, N failed` and sets the exit code. A failed build or lint counts as one failure. */
-export function printCount({ hasPassed, allowsSkips = true }) {
-  const counts = countFiles().map((file) => JSON.parse(readFileSync(file, 'utf8')));
+export function printCount(counts, { hasPassed, allowsSkips = true }) {
   const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map((kind) =>
     counts.reduce((sum, count) => sum + count[kind], 0),
   );
@@ -29,6 +30,3 @@ export function printCount({ hasPassed, allowsSkips = true }) {
   console.log(`${passed} passed, ${isGreen ? 0 : Math.max(failed, 1)} failed`);
   process.exitCode = isGreen ? 0 : 1;
 }
-
-// When this file is run as a program, its argument is the exit status of the checks, and no test may have been skipped.
-if (process.argv[1] === import.meta.filename) printCount({ hasPassed: process.argv[2] === '0', allowsSkips: false });

@@ -3,7 +3,7 @@ import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { countFiles, printCount } from './test-count.mjs';
+import { countFiles, printCount, readCounts } from './test-count.mjs';
 
 async function nx(args) {
   const command = `nx run-many ${args} --excludeTaskDependencies`;
@@ -24,4 +24,5 @@ async function testAndLint() {
 for (const file of countFiles()) rmSync(file);
 // Everything is built before the first test starts, because Nx replaces a `dist` folder when it restores a build.
 const isBuilt = (await nx('-t typecheck-all')) && (await nx('-t bundle'));
-printCount({ hasPassed: isBuilt && (await testAndLint()) });
+const hasPassed = isBuilt && (await testAndLint());
+printCount(readCounts(countFiles()), { hasPassed });

@@ -16,7 +16,7 @@ it('every mutant of the leader package names the spec files that must catch it, 
 
 it('"npm run prove" runs the mutation tests of every simulation or test suite that defines mutants (deliberate bugs)', () => {
   const names = readFileSync(inWorkspace('.ci/prove'), 'utf8')
-    .match(/(?<=(?:^|')mutants )[\w -]+/gm)
+    .match(/(?<=\$simulate mutants )[\w -]+/g)
     ?.join(' ');
 
   for (const { name, mutants } of campaigns) if (mutants.length > 0) expect(names?.split(' ')).toContain(name);
