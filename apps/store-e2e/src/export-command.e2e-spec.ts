@@ -105,10 +105,13 @@ describe('lab export', () => {
     expect(results).toMatchObject([{ code: 0, stderr: expect.stringContaining('has 0 orders') }, { code: 0 }]);
   }, 240_000);
 
-  it('exports an order leader whose release cannot capture its state', async () => {
+  it('names the lab to use if the order leader is too old to capture its state', async () => {
     const env = await proxiedSettings({ order: { lacksCapture: true }, catalog: {} });
 
-    expect(await lab(['export', 'backup', '--env', env])).toMatchObject({ code: 0, stderr: '' });
+    expect(await lab(['export', 'backup', '--env', env])).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/no file was written.*Use the lab of the store's release/),
+    });
   }, 120_000);
 
   it('writes only the data to standard output, which a dry run reads with its settings', async () => {
