@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { compile, copyFixtures, installInto } from './fresh-application.js';
+import { installAhead } from './install-ahead.js';
 import { run } from './run.js';
 
 /** `parent` has NestJS installed. An application in a subfolder installs only the packages under test. */
@@ -19,9 +20,10 @@ export function describeBridge(
   { nestCacheManager, keyv, type }: { nestCacheManager: string; keyv: string; type: 'module' | 'commonjs' },
   place: Place,
 ): void {
-  it(`serves CACHE_MANAGER from the cache with @nestjs/cache-manager ${nestCacheManager} and keyv ${keyv}`, async () => {
+  let application: string;
+  const installed = installAhead(async () => {
     const { parent, libraries } = place();
-    const application = join(parent, `bridge-${nestCacheManager}-${keyv}`);
+    application = join(parent, `bridge-${nestCacheManager}-${keyv}`);
     await installInto(application, { type }, [
       ...[...installFlags, `@nestjs/cache-manager@${nestCacheManager}`, 'cache-manager@7.2.9', `keyv@${keyv}`],
       // The parent's copy of the cache would import the parent's keyv.
@@ -29,6 +31,10 @@ export function describeBridge(
     ]);
     copyFixtures('bridge', join(application, 'src'));
     await compile(application, { skipLibCheck: true });
+  });
+
+  it(`serves CACHE_MANAGER from the cache with @nestjs/cache-manager ${nestCacheManager} and keyv ${keyv}`, async () => {
+    await installed();
 
     const seen = await run(application, process.execPath, 'dist/main.js');
 
@@ -53,8 +59,9 @@ export function describeRouteLibraries(place: Place): void {
     Record<'cookie' | 'query' | 'wrapped' | 'get', unknown> & { profiles: Record<'cached' | 'uncached', string[]> }
   >;
   let traces: Observations<unknown>;
-  beforeAll(async () => {
-    const application = join(place().parent, 'integrations');
+  let application: string;
+  const installed = installAhead(async () => {
+    application = join(place().parent, 'integrations');
     const packages = [
       ...['nestjs-i18n@10.8.5', 'nestjs-otel@8.1.1', '@sentry/nestjs@11.21.0'],
       // A copy of this API records no spans if it is newer than the one that the parent's SDK uses.
@@ -63,6 +70,9 @@ export function describeRouteLibraries(place: Place): void {
     await installInto(application, { type: 'module' }, [...installFlags, ...packages]);
     copyFixtures('integrations', join(application, 'src'));
     await compile(application, { skipLibCheck: true });
+  });
+  beforeAll(async () => {
+    await installed();
     languages = JSON.parse(await run(application, process.execPath, 'dist/languages.js'));
     traces = JSON.parse(await run(application, process.execPath, 'dist/traces.js'));
   });

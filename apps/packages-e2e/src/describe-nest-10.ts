@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from '@jest/globals';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import { copyFixtures, installInto } from './fresh-application.js';
+import { installAhead } from './install-ahead.js';
 import { expectQuickStartToFailOver, writeQuickStart } from './quick-start.js';
 import { run } from './run.js';
 
@@ -21,20 +22,24 @@ const compilerOptions = {
 /** Tests the leader package alongside one release of NestJS 10, which npm must accept without `--legacy-peer-deps`. */
 export function describeNest10(version: string, place: () => { folder: string; libraries: readonly string[] }): void {
   let application: string;
-  beforeAll(async () => {
-    const { folder, libraries } = place();
-    application = join(folder, `nest-${version}`);
-    const nest = ['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@${version}`);
-    await installInto(application, {}, [
-      ...[...nest, '@nestjs/schedule@4', '@nestjs/config@3', 'reflect-metadata@0.1', 'rxjs@7', 'pg@8'],
-      ...['typescript@5.1', '@types/node@20.3'],
-      ...libraries.filter((tarball) => !tarball.includes('quorumkit-cache-')),
-    ]);
-    copyFixtures('nest10', join(application, 'src'));
-    await writeQuickStart(application);
-    await writeFile(join(application, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
-    await run(application, 'npx', 'tsc');
-  });
+  beforeAll(
+    installAhead(async () => {
+      const { folder, libraries } = place();
+      application = join(folder, `nest-${version}`);
+      const nest = ['common', 'core', 'platform-express', 'platform-fastify'].map(
+        (name) => `@nestjs/${name}@${version}`,
+      );
+      await installInto(application, {}, [
+        ...[...nest, '@nestjs/schedule@4', '@nestjs/config@3', 'reflect-metadata@0.1', 'rxjs@7', 'pg@8'],
+        ...['typescript@5.1', '@types/node@20.3'],
+        ...libraries.filter((tarball) => !tarball.includes('quorumkit-cache-')),
+      ]);
+      copyFixtures('nest10', join(application, 'src'));
+      await writeQuickStart(application);
+      await writeFile(join(application, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+      await run(application, 'npx', 'tsc');
+    }),
+  );
 
   it('runs a group on Express and Fastify that forwards requests, serves a script, and steps down before modules close', async () => {
     const seen = await run(application, process.execPath, 'dist/members.js');

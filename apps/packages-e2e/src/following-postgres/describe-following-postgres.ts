@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { hasPooler } from '@quorumkit/leader/internal/testing';
 import { untilTrue } from '../counting.js';
 import { compile, copyFixtures, installInto } from '../fresh-application.js';
+import { installAhead } from '../install-ahead.js';
 import { generatePrismaClient } from '../orm-packages.js';
 import { run } from '../run.js';
 import { type Stack, tables } from './blog.js';
@@ -21,7 +22,7 @@ export interface Installed {
 export function describeFollowingPostgres(installed: () => Installed): void {
   describe('the test blog application in NestJS 12 with ES modules', () => {
     const application = (): string => join(installed().orms, 'blog');
-    beforeAll(() => buildOnNest12(application()));
+    beforeAll(installAhead(() => buildOnNest12(application())));
 
     describeStacks(application, {
       pg: { store: 'pg', platform: 'Fastify', role: 'an ordinary role', pooler: 'pgbouncer' },

@@ -7,6 +7,7 @@ import { counterProgram, expectThreeToCountTogether, expectCountSurvivesKill } f
 import { describeNest10 } from '../describe-nest-10.js';
 import { describeOtherOrms } from '../following-postgres/describe-following-postgres.js';
 import { compile, installInto, installWithYarn, packLibraries, readText, replaceOnce } from '../fresh-application.js';
+import { installAhead, installationsEnded } from '../install-ahead.js';
 import { installOrms } from '../orm-packages.js';
 
 let folder: string;
@@ -16,6 +17,7 @@ beforeAll(async () => {
   libraries = await packLibraries(folder);
 });
 afterAll(async () => {
+  await installationsEnded();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -63,7 +65,7 @@ describe('an application on the last release of NestJS 10', () => {
 
 (hasPostgres ? describe : describe.skip)('a cache that uses followPostgres', () => {
   const orms = (): string => join(folder, 'orms');
-  beforeAll(() => installOrms(orms(), libraries));
+  beforeAll(installAhead(() => installOrms(orms(), libraries)));
 
   describeOtherOrms(() => ({ folder, libraries, orms: orms() }));
 });
