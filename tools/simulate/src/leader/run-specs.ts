@@ -50,6 +50,7 @@ export function specsOf({ where = '' }: Mutant): { readonly files: readonly stri
   return { files: paths.split(', ').map((path) => inWorkspace(`libs/leader/src/${path}.spec.ts`)), titles };
 }
 
+/** Each mutant gets a new process, because a timer or socket that one leaves behind could seem to catch the next. */
 export async function runMutantSpecs(mutant: Mutant): Promise<Catch | undefined> {
   const { files, titles } = specsOf(mutant);
   const preset = createRequire(import.meta.url)(inWorkspace('jest.preset.js')) as {
@@ -59,6 +60,7 @@ export async function runMutantSpecs(mutant: Mutant): Promise<Catch | undefined>
   const transform = Object.entries(preset.transform).map(([pattern, [, options]]) => [pattern, [hook, options]]);
   const flags = [
     `--transform=${JSON.stringify(Object.fromEntries(transform))}`,
+    `--env=${inWorkspace('tools/simulate/jest-environment.cjs')}`,
     `--testNamePattern=${titles.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&') || '.'}`,
   ];
   const { failed } = await runSpecs(files, flags, plant(mutant));
