@@ -14,6 +14,9 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
+env:
+  CHECKS: ${{ github.event_name == 'schedule' && '.ci/prove' || '.ci/run' }}
+
 jobs:
   test:
     name: npm test (${{ matrix.os }}, Node.js ${{ matrix.node }})
@@ -21,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, windows-latest, macos-latest]
-        node: [20, 24]
+        node: [20, 24, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -35,13 +38,31 @@ jobs:
       - run: npm run integration
       - run: npm run demo
 
-  debian:
-    name: .ci/run, or npm run prove at night
+  plan:
+    name: List the parts of .ci/run, or of npm run prove at night
     runs-on: ubuntu-latest
-    timeout-minutes: 360
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v6
+      - id: list
+        shell: bash
+        run: |
+          parts=$("$CHECKS" --list | jq --raw-input --null-input --compact-output '[inputs]')
+          echo "parts=$parts" >>"$GITHUB_OUTPUT"
+
+  part:
+    name: ${{ matrix.part }}
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
     # The scripts install Debian packages, and the tests create network namespaces and containers.
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
@@ -50,7 +71,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: github.event_name != 'schedule'
-        run: .ci/run
-      - if: github.event_name == 'schedule'
-        run: npm ci && npm run prove
+      - run: npm ci
+      - run: '"$CHECKS" "$PART"'
+        env:
+          PART: ${{ matrix.part }}
