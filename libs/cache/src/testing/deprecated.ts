@@ -52,7 +52,7 @@ export {
 } from './simulation/mutant-table.js';
 export {
   /** @deprecated Internal, and not part of the supported API. */
-  mutants,
+  releasedMutants as mutants,
   /** @deprecated Internal, and not part of the supported API. */
   theAlgorithm,
   /** @deprecated Internal, and not part of the supported API. */

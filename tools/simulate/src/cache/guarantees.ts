@@ -7,7 +7,7 @@ export const moduleGuarantees = {
 
 export const cacheGuarantees = {
   ...moduleGuarantees,
-  'One Wait a Cut': 'a partitioned cache delays writes for one lease, not repeatedly',
+  'One Wait per Partition': 'a partitioned cache delays writes for one lease, not repeatedly',
   'Newest Kept': 'an older value or invalidation never displaces a newer value',
   'One Session': 'the owner keeps one session for each process',
 };
@@ -18,7 +18,7 @@ export const guaranteeOfViolation: Readonly<Record<string, keyof typeof cacheGua
   'S2 acknowledged order': 'Fresh Reads',
   'S4 own order': 'Fresh Reads',
   'order wait': 'Bounded Wait',
-  'waits of a cut': 'One Wait a Cut',
+  'waits of a cut': 'One Wait per Partition',
   'newest kept': 'Newest Kept',
   sessions: 'One Session',
   bounds: 'Bounds',

@@ -12,6 +12,19 @@ describe('the command line of the simulator', () => {
     ['an exact name, even if it is a substring of other names', 'sent-before-durable', ['sent-before-durable']],
     ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
     ['a substring of their names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
+    [
+      'a former name from the cache library',
+      'stores what is below the floor',
+      ['stores a value older than the last invalidation'],
+    ],
+    [
+      'several former names, one of which has a comma',
+      'takes answers of another life of the owner, and without the rule behind it,inner-tells',
+      [
+        'accepts responses from another epoch, with the second safeguard also removed',
+        'nested-write-invalidates-early',
+      ],
+    ],
     ['a former name', 'till forgets keys', ['session forgets keys']],
   ])('selects the bugs to inject by %s', (_, text, names) => {
     expect(chooseMutants(mutants, text).map(({ name }) => name)).toEqual(names);

@@ -129,7 +129,8 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     edits: [['calendar/cron-calendar.js', 'this.isRepetition(due)', 'false']],
   },
   {
-    name: 'due-beside-running',
+    name: 'run-overlaps-previous-run',
+    alias: 'due-beside-running',
     description: 'A run starts while the previous run is still in progress in another process.',
     rule: 'A due time that occurs during a run is recorded as missed.',
     breaks: 'No Overlap',
@@ -143,7 +144,8 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     ],
   },
   {
-    name: 'retry-beside-timed-out',
+    name: 'retry-overlaps-timed-out-attempt',
+    alias: 'retry-beside-timed-out',
     description: 'A retry starts while the method that timed out still runs.',
     rule: 'After a timeout, no attempt starts until the method has returned or thrown.',
     breaks: 'No Overlap',

@@ -22,6 +22,6 @@ export const raftGuarantees = {
   Liveness:
     'after the faults end, every operation finishes and all replicas catch up; a majority commits while the other replicas stay down',
   'Stable Leader': 'a working leader is not deposed unnecessarily',
-  'Making Way': 'leadership is transferred promptly, and to a replica that is fit to lead',
+  'Leadership Transfer': 'leadership is transferred promptly, and to a replica that is fit to lead',
   Bounds: 'memory and messages stay within their limits',
 };

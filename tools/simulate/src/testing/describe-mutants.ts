@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Campaign } from '../campaign/campaign.js';
+import { chooseMutants, mutantCalled } from '../mutants/choose.js';
 import { plant } from '../mutants/plant.js';
 
 /** Defines the tests that check, without running a mutant, that its edits still apply to the built code. */
@@ -15,6 +16,15 @@ export function describeMutants(campaigns: readonly Campaign[]): void {
           expect(mutant.source).not.toBe('');
         },
       );
+
+      it('can each be selected by their name and by their former name', () => {
+        for (const mutant of mutants) {
+          for (const name of [mutant.name, mutant.alias ?? mutant.name]) {
+            expect(mutantCalled(mutants, name)).toBe(mutant);
+            expect(chooseMutants(mutants, name)).toEqual([mutant]);
+          }
+        }
+      });
 
       it('have unique names', () => {
         expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);

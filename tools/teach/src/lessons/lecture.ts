@@ -99,7 +99,7 @@ const raft: readonly Chapter<RaftMove['kind']>[] = [
 
 const orders: readonly Chapter<StoreMove['kind']>[] = [
   {
-    bug: 'key in hand not joined',
+    bug: 'concurrent requests with one key both sold',
     moves: ['second click'],
     harm: 'Sold Once',
     why: 'The log contains an idempotency key only after its order is recorded. A second click can arrive before that, so the leader must also check the orders that are still in flight.',
@@ -130,13 +130,13 @@ const orders: readonly Chapter<StoreMove['kind']>[] = [
     why: 'A proposal that has timed out is still in the leader’s log, so both it and its retry may be committed. Every replica must skip a sale whose number it has already applied.',
   },
   {
-    bug: 'doubt forgotten',
+    bug: 'unknown outcome reported as not placed',
     moves: ['lost answer'],
     harm: 'Nothing Placed',
     why: 'If an attempt received no response, the order may have been placed, regardless of how later attempts fail. The frontend must report that the outcome is unknown, so that the shopper retries with the same idempotency key.',
   },
   {
-    bug: 'sale in doubt called not placed',
+    bug: 'unconfirmed sale reported as not placed',
     moves: ['catalog dies'],
     harm: 'Nothing Placed',
     why: 'A catalog that refuses connections is not selling anything now, but it may have sold the toy just before it crashed. The leader must keep the order open until the catalog is back and reports the outcome.',
@@ -145,13 +145,13 @@ const orders: readonly Chapter<StoreMove['kind']>[] = [
 
 const cache: readonly Chapter<CacheMove['kind']>[] = [
   {
-    bug: 'stores whatever a load brings, whether an invalidation overtook it or not',
+    bug: 'stores a value that was invalidated while loading',
     moves: ['look', 'sale', 'slow look', 'heal'],
     harm: 'Fresh Reads',
     why: 'The owner’s response is in flight when the toy is sold. The DELETE arrives first and finds no entry to remove. The cache then stores the response, which predates the sale. With the rule, the cache remembers the version of the DELETE, discards the older response and loads the value again.',
   },
   {
-    bug: 'lets those who come after an invalidation join the load from before it',
+    bug: 'lets a request join an invalidated load',
     moves: ['look', 'sale', 'slow look', 'heal'],
     harm: 'Fresh Reads',
     why: 'Concurrent cache misses share one load. A request that arrives after a sale must not share a load that began before the sale, even if the result of that load is never cached.',
@@ -175,7 +175,7 @@ const cache: readonly Chapter<CacheMove['kind']>[] = [
     why: 'A restarted owner does not know which caches hold leases, so it sends them no DELETE. It must not acknowledge a write until every lease from before the restart has expired. Both runs serve the old stock; with the rule, the sale has not been acknowledged yet.',
   },
   {
-    bug: 'keeps the entries when it registers anew',
+    bug: 'keeps its entries when it registers again',
     moves: ['look', 'sale', 'restart', 'wait'],
     harm: 'Fresh Reads',
     why: 'The owner sends no DELETE to a cache that is not registered. A cache that registers again cannot know which invalidations it has missed, so it must remove all of its entries.',

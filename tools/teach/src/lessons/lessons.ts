@@ -99,12 +99,13 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
 function ruleOf({
   subject,
   campaign,
-  mutant: { name, rule, source, file, description, breaks, edits },
+  mutant: { name, alias, rule, source, file, description, breaks, edits },
   chapter,
 }: Taught): Rule {
   const promise = chapter?.harm ?? breaks;
   return {
     name,
+    ...(alias !== undefined && { alias }),
     subject: chapter === undefined ? `${subject.title}: further rules` : subject.title,
     sentence: rule,
     source,

@@ -1,4 +1,4 @@
-import { mutants, type Mutant } from './mutants.js';
+import { releasedMutants, type Mutant } from './mutants.js';
 import { walkLedger } from '../ledger-model/walk-ledger.js';
 import type { RedundantRule } from './redundant-rules.js';
 import { simulate } from './sim-world.js';
@@ -33,7 +33,7 @@ function firstBreach(seed: number, mutant: Mutant): Pick<MutantResult, 'promise'
 }
 
 export function testAllMutants(seedsMax: number): readonly MutantResult[] {
-  return mutants.map((mutant) => testMutant(mutant, seedsMax));
+  return releasedMutants.map((mutant) => testMutant(mutant, seedsMax));
 }
 
 /**

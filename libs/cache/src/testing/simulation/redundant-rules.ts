@@ -21,7 +21,7 @@ function redundant(rule: string, change: Change, behind: string, both: Bug): Exp
   return {
     alone: mutant(rule, { ...change, breaks: /./ }),
     behind,
-    together: plantedBug(`${rule}, and without the rule behind it`, both),
+    together: plantedBug(`${rule}, with the second safeguard also removed`, both),
   };
 }
 
@@ -33,6 +33,7 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { mayStore: storeRule(compareVersions, ['private']) } },
     'the floor of the first lease',
     {
+      alias: 'stores loads that began without a lease, and without the rule behind it',
       description: 'A cache stores a value that was read before its first lease.',
       rule: 'A load without a lease is not stored, and the first lease raises the floor (minimum version).',
       frontend: { mayStore: storeRule(compareVersions, ['private']), firstLeaseRaisesFloor: () => false },
@@ -40,10 +41,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'stores loads that were under way when the cache was emptied',
+    'stores loads that began before the cache was cleared',
     { frontend: { mayStore: storeRule(compareVersions, ['void']) } },
     'a load stores only in its own session',
     {
+      alias: 'stores loads that were under way when the cache was emptied, and without the rule behind it',
       description: 'A load from before the cache was cleared stores its value.',
       rule: 'A cache does not store the result of a voided load, or of a load from another session.',
       frontend: { mayStore: storeRule(compareVersions, ['void', 'session']) },
@@ -51,10 +53,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'lets loads live on when it is emptied',
+    'keeps running loads valid when it is cleared',
     { frontend: { flushVoidsLoads: () => false } },
     'a load stores only in its own session',
     {
+      alias: 'lets loads live on when it is emptied, and without the rule behind it',
       description: 'Clearing the cache leaves its running loads valid.',
       rule: 'Clearing the cache voids all loads, and a load is stored only in its own session.',
       frontend: { flushVoidsLoads: () => false, mayStore: storeRule(compareVersions, ['session']) },
@@ -62,10 +65,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'stores values of another life of the owner',
+    'stores values from another epoch',
     { frontend: { mayStore: storeRule(compareVersions, ['epoch']) } },
     'the version floors for earlier epochs, and the grace period for later ones',
     {
+      alias: 'stores values of another life of the owner, and without the rule behind it',
       description: 'A cache stores a value of any version.',
       rule: 'A value must have the epoch of the lease, and must not be below the floor (minimum version).',
       frontend: { mayStore: storeRule(compareVersions, ['epoch', 'floor']) },
@@ -73,10 +77,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'answers with a load that was overtaken instead of repeating it',
+    'serves an invalidated load instead of repeating it',
     { frontend: { mayAnswer: () => true } },
     'no later request joins the load',
     {
+      alias: 'answers with a load that was overtaken instead of repeating it, and without the rule behind it',
       description: 'An invalidated load is served to requests that arrived after the write.',
       rule: 'A cache repeats an invalidated load, and no request joins it.',
       frontend: { mayAnswer: () => true, groupEndsFlights: () => false },
@@ -84,10 +89,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'takes answers that an earlier session was given',
+    'accepts responses to an earlier session',
     { frontend: { isOfThisSession: () => true } },
     'they are of the epoch of the registration, or their lease is over',
     {
+      alias: 'takes answers that an earlier session was given, and without the rule behind it',
       description: 'A cache uses the lease of an earlier session.',
       rule: 'A response counts only in its own session and epoch.',
       frontend: { isOfThisSession: () => true, isOfThisEpoch: () => true },
@@ -95,10 +101,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'takes answers of another life of the owner',
+    'accepts responses from another epoch',
     { frontend: { isOfThisEpoch: () => true } },
     'the owner ignores heartbeats for another epoch',
     {
+      alias: 'takes answers of another life of the owner, and without the rule behind it',
       description: 'A session outlives a restart of the owner.',
       rule: 'The cache checks the epoch of each response, and the owner checks the epoch of each heartbeat.',
       frontend: { isOfThisEpoch: () => true },
@@ -107,10 +114,11 @@ export const redundantRules: readonly ExplainedRule[] = [
     },
   ),
   redundant(
-    'has an owner that knows heartbeats meant for another life',
+    'accepts heartbeats for another epoch',
     { owner: { isCurrentEpoch: () => true } },
     'the cache begins a new session when a response has a different epoch',
     {
+      alias: 'has an owner that knows heartbeats meant for another life, and without the rule behind it',
       description: 'A restarted owner renews a lease from before the restart.',
       rule: 'The owner checks the epoch of each heartbeat, and the cache checks the epoch of each response.',
       owner: { isCurrentEpoch: () => true },

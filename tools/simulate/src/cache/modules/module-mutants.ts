@@ -13,7 +13,8 @@ const wiring = mutantsIn(
   { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
   [
     {
-      name: 'counts the lease from the arrival of the answer, in the lease renewer',
+      name: 'starts the lease when the lease renewer receives the response',
+      alias: 'counts the lease from the arrival of the answer, in the lease renewer',
       description: 'The lease renewer starts the lease when the response arrives.',
       rule: 'A lease starts when the cache requested it, not when the response arrived.',
       edits: [
@@ -25,7 +26,8 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'acknowledges what a heartbeat’s answer brought and does not apply it',
+      name: 'skips the invalidations in a heartbeat response',
+      alias: 'acknowledges what a heartbeat’s answer brought and does not apply it',
       description: 'A cache skips the invalidations in a heartbeat response.',
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
@@ -37,7 +39,8 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'acknowledges in a heartbeat what its answer is still to bring',
+      name: 'acknowledges invalidations before receiving them',
+      alias: 'acknowledges in a heartbeat what its answer is still to bring',
       description: 'A heartbeat acknowledges invalidations that the cache has not received.',
       rule: 'A cache acknowledges only what it has applied.',
       edits: [
@@ -49,7 +52,8 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'answers the DELETE before it is applied',
+      name: 'responds to a DELETE before applying it',
+      alias: 'answers the DELETE before it is applied',
       description: 'An entry is still cached after the response to its DELETE.',
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
@@ -61,7 +65,8 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'takes any answer to a DELETE for an acknowledgement',
+      name: 'treats a failed DELETE as acknowledged',
+      alias: 'takes any answer to a DELETE for an acknowledgement',
       description: 'A failed DELETE counts as acknowledged, and the sale completes.',
       rule: 'Only a response with status 204 acknowledges a DELETE.',
       edits: [
@@ -74,13 +79,15 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'waits after a restart for its own lease, whatever is on record',
+      name: 'ignores the recorded lease duration after a restart',
+      alias: 'waits after a restart for its own lease, whatever is on record',
       description: 'An owner that restarts with a shorter lease duration acknowledges sales too early.',
       rule: 'A restarted owner waits for the longest lease duration that it has recorded.',
       edits: [[publisher, 'this.open(epoch, { graceMs });', 'this.open(epoch);']],
     },
     {
-      name: 'grants its first lease before that is on record',
+      name: 'grants a lease before recording its duration',
+      alias: 'grants its first lease before that is on record',
       description: 'A restarted owner does not know the duration of its earlier leases.',
       rule: 'The owner records the lease duration before it grants a lease.',
       edits: [[publisher, 'if (longestMs !== recordedMs)', 'if (false)']],
@@ -98,7 +105,8 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'takes no notice of what the client has seen acknowledged',
+      name: 'ignores the version that the client requires',
+      alias: 'takes no notice of what the client has seen acknowledged',
       description: 'The interceptor ignores the version that the client requires.',
       rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
       edits: [
@@ -110,19 +118,22 @@ const wiring = mutantsIn(
       ],
     },
     {
-      name: 'answers who joined a load without a look at what it brought',
+      name: 'serves a shared load without checking its version',
+      alias: 'answers who joined a load without a look at what it brought',
       description: 'A buyer shares a load that began before their own order.',
       rule: 'A shared load must be at least as new as the version that the client requires.',
       edits: [[readThrough, 'if (request.round === 2 ||', 'if (true ||']],
     },
     {
-      name: 'starts a load at once that others may join until it starts',
+      name: 'starts a load without a lease while requests can still join it',
+      alias: 'starts a load at once that others may join until it starts',
       description: 'Requests join a load without a lease after it has already read its value.',
       rule: 'Without a lease, a request can join a load only before the load starts.',
       edits: [[readThrough, 'turn.then(() => this.performLatest(ticket))', 'this.performLatest(ticket)']],
     },
     {
-      name: 'goes on with a session that the owner has voided',
+      name: 'keeps using a session that the owner has ended',
+      alias: 'goes on with a session that the owner has voided',
       description: 'A cache never registers again.',
       rule: 'A cache whose session is no longer valid begins a new session.',
       breaks: 'Liveness',
@@ -150,18 +161,18 @@ function ofCoreWith(name: string, edits: Mutant['edits']): Mutant {
  * of the cache's core. Bugs in the service that owns the data are planted in this simulation's stand-in for it.
  */
 export const moduleMutants: readonly Mutant[] = [
-  ofCore('stores whatever a load brings, whether an invalidation overtook it or not'),
-  ofCore('knows a load by the placeholder under the key, not by its own identity'),
-  ofCore('lets those who come after an invalidation join the load from before it'),
-  ofCore('counts the lease from the arrival of the answer'),
+  ofCore('stores a value that was invalidated while loading'),
+  ofCore('identifies a load by its key instead of its ticket'),
+  ofCore('lets a request join an invalidated load'),
+  ofCore('starts the lease when the response arrives'),
   ofCoreWith('acknowledges right after a restart of the owner', [
     ['libs/cache/dist/core/owner-rules.js', 'now < graceEndsAt', 'false'],
   ]),
-  ofCore('keeps the entries when it registers anew'),
+  ofCore('keeps its entries when it registers again'),
   ofCore('joins loads without a lease'),
-  ofCore('joins private loads that are under way'),
+  ofCore('joins a running load that began without a lease'),
   ofCore('serves entries without a lease'),
-  ofCoreWith('takes the version when the answer is sent', [
+  ofCoreWith('reads the version when the response is sent', [
     [service, 'resolve(present ?', '(version.sequence = owner.sequence, resolve)(present ?'],
   ]),
   ofCoreWith('sends the DELETE before the commit', [
@@ -173,9 +184,9 @@ export const moduleMutants: readonly Mutant[] = [
   ]),
   ofCore('acknowledges orders without waiting for the caches'),
   ofCoreWith('has no epochs', [[service, 'const epoch = this.incarnations;', 'const epoch = 1;']]),
-  ofCore('forgets floors without raising the global floor'),
-  ofCore('renews leases past an outstanding invalidation'),
-  ofCore('counts an acknowledgement for later changes too'),
-  ofCore('serves entries older than what the client has seen acknowledged'),
+  ofCore('evicts the minimum version of a key without raising the global minimum'),
+  ofCore('renews a lease while an invalidation is overdue'),
+  ofCore('applies an acknowledgement to later writes'),
+  ofCore('serves entries older than the version that the client requires'),
   ...wiring,
 ];

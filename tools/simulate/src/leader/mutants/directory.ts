@@ -19,7 +19,8 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     ],
   },
   {
-    name: 'leader-of-the-past',
+    name: 'callers-return-to-deposed-leader',
+    alias: 'leader-of-the-past',
     description: 'Callers go back to a deposed leader.',
     rule: 'A caller does not accept a leader of an earlier term.',
     breaks: 'One Leader',
@@ -87,14 +88,16 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     ],
   },
   {
-    name: 'members-of-the-past',
+    name: 'stale-member-list-accepted',
+    alias: 'members-of-the-past',
     description: 'An old list of members replaces a newer one.',
     rule: 'A list of members is never replaced by an older one.',
     where: 'directory/known-members',
     edits: [['directory/known-members.ts', 'if (reported.asOfIndex <= known.asOfIndex) return known;', '']],
   },
   {
-    name: 'change-told-too-early',
+    name: 'membership-change-reported-too-early',
+    alias: 'change-told-too-early',
     description: 'Callers learn of a change that may be undone.',
     rule: 'A membership change is reported only after it is committed.',
     breaks: 'True Answers',

@@ -156,7 +156,8 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     edits: [['group/runtime/raft-member.ts', ', slowFsyncMs: config.limits.slowFsyncMs', '']],
   },
   {
-    name: 'hand-over-never-rests',
+    name: 'transfer-retried-without-backoff',
+    alias: 'hand-over-never-rests',
     description: 'Failed leadership transfers are retried at a constant rate.',
     rule: 'A failed leadership transfer is retried with increasing delays.',
     breaks: 'Liveness',

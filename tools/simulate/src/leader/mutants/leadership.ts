@@ -5,7 +5,8 @@ const source = 'docs/leader/leadership.md#hooks';
 /** Mutants of the code for the leader's lease and for leadership transfers. */
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
   {
-    name: 'leads-by-its-own-word',
+    name: 'paused-leader-assumes-leadership',
+    alias: 'leads-by-its-own-word',
     description: 'A leader that was paused believes that it still leads.',
     rule: '`isLeader()` is false on the first call after a pause longer than the lease.',
     where: 'group/runtime/group-replica › returns false from isLeader on the first call',

@@ -156,7 +156,8 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     ],
   },
   {
-    name: 'lock-of-the-living-taken',
+    name: 'lock-of-running-process-taken',
+    alias: 'lock-of-the-living-taken',
     description: 'A second process takes a folder that is in use.',
     rule: 'A folder belongs to one running process.',
     breaks: 'Identity',
@@ -172,7 +173,8 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     edits: [['log-store/lock/folder-lock.ts', "if (verdict === 'dead') {", "if (verdict !== 'alive') {"]],
   },
   {
-    name: 'lock-not-looked-at-again',
+    name: 'lock-not-rechecked',
+    alias: 'lock-not-looked-at-again',
     description: 'Two processes that take the lock concurrently both continue.',
     rule: 'A process checks again after it creates its lock, and withdraws if another lock has a higher number.',
     breaks: 'Identity',

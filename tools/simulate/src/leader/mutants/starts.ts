@@ -5,7 +5,8 @@ const source = 'docs/internals/decisions.md#a-member-with-an-empty-data-folder-q
 /** Mutants of the code that decides whether an empty data directory means a new group or a lost disk. */
 export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
-    name: 'empty-folder-takes-part',
+    name: 'member-with-empty-folder-votes',
+    alias: 'empty-folder-takes-part',
     description: 'A member that has lost its folder votes immediately.',
     rule: 'A member with an empty folder queries the other members before it votes.',
     where: 'group/runtime/lost-stores',
@@ -25,7 +26,8 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
     edits: [['group/runtime/first-start.ts', 'if (silent.length === 0)', 'if (silent.length <= others.length / 2)']],
   },
   {
-    name: 'witness-not-believed',
+    name: 'existing-log-report-ignored',
+    alias: 'witness-not-believed',
     description: 'A member’s report that it has a log is ignored.',
     rule: 'One member with a log proves that the group exists.',
     where: 'group/runtime/lost-stores',
@@ -87,7 +89,8 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
     edits: [['group/runtime/first-start.ts', 'if (found.term === 0) return stored;', 'return stored;']],
   },
   {
-    name: 'waiting-member-says-some',
+    name: 'waiting-member-reports-existing-group',
+    alias: 'waiting-member-says-some',
     description: 'Members of a new group tell each other that it exists.',
     rule: 'A member that is still querying the others reports that it knows of no log.',
     breaks: 'Liveness',

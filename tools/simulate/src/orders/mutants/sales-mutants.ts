@@ -94,7 +94,8 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     ],
   },
   {
-    name: 'key in hand not joined',
+    name: 'concurrent requests with one key both sold',
+    alias: 'key in hand not joined',
     description: 'Two concurrent requests with the same idempotency key both result in a sale.',
     rule: 'Requests with the same idempotency key are one order, even before the log contains it.',
     likelySeed: 2,
@@ -122,7 +123,8 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     ],
   },
   {
-    name: 'unanswered sale asked for under a new number',
+    name: 'sale retried under a new number',
+    alias: 'unanswered sale asked for under a new number',
     description: 'A leader retries a sale whose response was lost as a new sale.',
     rule: 'A leader retries a sale with the same number until it receives a response.',
     likelySeed: 51,
@@ -141,7 +143,8 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     ],
   },
   {
-    name: 'sale in doubt called not placed',
+    name: 'unconfirmed sale reported as not placed',
+    alias: 'sale in doubt called not placed',
     description: 'A leader rejects an order that the catalog may have sold.',
     rule: 'When the catalog is down, a leader rejects an order only if no request for it can have reached the catalog.',
     breaks: 'Nothing Placed',
@@ -195,7 +198,8 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     edits: [[`${order}/admission/field-gate.js`, "if (reply?.kind !== 'raised')", 'if (false)']],
   },
   {
-    name: 'silent member taken for a new one',
+    name: 'unresponsive member assumed to be upgraded',
+    alias: 'silent member taken for a new one',
     description: 'An unresponsive member is assumed to be upgraded.',
     rule: 'A member that has never responded is not assumed to support a new field.',
     source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
@@ -245,7 +249,8 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     edits: [[`${order}/ledger/unit-prices.js`, 'runs.push([number, priceCents]);', ';']],
   },
   {
-    name: 'asked order called not placed',
+    name: 'order in flight reported as not placed',
+    alias: 'asked order called not placed',
     description: 'A leader abandons an order while the catalog is selling it.',
     rule: 'A shopper is told that nothing was placed only if it is certain that nothing was sold.',
     likelySeed: 386,

@@ -8,7 +8,7 @@ const reads = 'leadership/read-index.js';
 
 const source = 'docs/internals/decisions.md#a-leader-that-cannot-do-its-work-transfers-leadership';
 
-export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Making Way' }, [
+export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Leadership Transfer' }, [
   {
     name: 'lease-from-receipt',
     description: 'A delayed response extends the lease by the length of the delay.',
@@ -198,7 +198,8 @@ export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Making 
     edits: [['tick-leader.js', 'if (!isInContact(raft, follower))\n                follower.lostContact();', ';']],
   },
   {
-    name: 'vain-offers-for-ever',
+    name: 'leadership-offers-without-backoff',
+    alias: 'vain-offers-for-ever',
     description: 'A leader keeps offering leadership at the same rate to a replica that cannot win.',
     rule: 'After a failed transfer, a leader waits twice as long before it offers leadership to that replica again.',
     breaks: 'Stable Leader',

@@ -74,7 +74,8 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
     edits: [[change, 'return isCaughtUp(raft, leadership.followerOf(change.member))', 'return true']],
   },
   {
-    name: 'present-by-a-late-answer',
+    name: 'late-response-counts-as-available',
+    alias: 'present-by-a-late-answer',
     description: 'Delayed responses make crashed members appear available.',
     rule: 'A membership change needs a majority that has responded to recent requests.',
     breaks: 'Liveness',
