@@ -1,4 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { batch, run, snapshot } from '../testing/log-store-conformance.js';
 import { StorageFailedError } from './errors.js';
 import type { FileLogStoreOptions } from './file-log-store-options.js';
@@ -48,12 +48,19 @@ async function turns(): Promise<void> {
   for (let count = 0; count < 4; count++) await new Promise((resolve) => setImmediate(resolve));
 }
 
+const rejections: unknown[] = [];
+
+afterEach(async () => {
+  await turns();
+  expect(rejections.splice(0)).toEqual([]);
+});
+
 /** Tracks whether the promise has resolved. A rejection fails the test. */
 function watch(promise: Promise<void>): { settled: boolean } {
   const watched = { settled: false };
   promise.then(
     () => (watched.settled = true),
-    (error: unknown) => (watched.settled = error instanceof Error && error.message === 'never'),
+    (error: unknown) => rejections.push(error),
   );
   return watched;
 }
