@@ -7,6 +7,7 @@ import { startNginxCache } from './cache-nginx.js';
 import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 import { loadGet, type LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
+import { reportStep, steps } from './progress.js';
 import { startBenchServer, type ServerProcess } from './server-process.js';
 
 const path = '/products/tux';
@@ -45,6 +46,7 @@ export async function benchCache({
   const secret = randomBytes(32).toString('base64url');
   const measured: CacheGeneration[] = [];
   for (let number = 0; number < generations; number += 1) {
+    reportStep('set of server processes', number, generations);
     measured.push(
       await withStore((store) => measureGeneration(store, { secret, rounds, seconds, deletes }), {
         // Request logging is not part of the comparison.
@@ -74,7 +76,7 @@ async function measureGeneration(
     const bare = await start('bare-fastify.js', { BODY: body });
     enter(titles.bare, bare);
     enter(titles.store, { url: store.url, pid: await pidOf(store, 'frontend') });
-    for (const contestant of cacheContestants)
+    for (const contestant of steps('starting server', cacheContestants))
       enter(contestantTitles[contestant], await start('cache-server.js', { BODY: body, CONTESTANT: contestant }));
     const nginx = await startNginxCache(bare.url, path);
     if (nginx !== undefined) {
@@ -131,6 +133,8 @@ async function runRounds(
   { rounds, seconds }: { rounds: number; seconds: number },
 ): Promise<void> {
   for (let number = 1 - warmUpRounds; number <= rounds; number += 1) {
+    if (number > 0) reportStep('round', number - 1, rounds);
+    else reportStep('warm-up round', warmUpRounds + number - 1, warmUpRounds);
     for (let turn = 0; turn < contestants.length; turn += 1) {
       const contestant = contestants[(warmUpRounds + number + turn) % contestants.length] as Contestant;
       const load = await loadGet({ url: contestant.url, pid: contestant.pid, seconds, connections });

@@ -1,5 +1,6 @@
 import { PoolCaller } from '@quorumkit/cache/internal/testing';
 import { HmacAuthenticator } from '@toystore/service';
+import { reportStep, steps } from './progress.js';
 
 export interface DeleteTarget {
   readonly name: string;
@@ -42,12 +43,14 @@ export async function measureDeletes(
   }));
   await warmUpSender(targets, secret);
   try {
-    for (const { sender, coldMs } of measured) {
+    for (const { sender, coldMs } of steps('DELETE warm-up', measured)) {
       coldMs.push(...(await sender.send(coldCount)));
       await sender.send(warmUpCount - coldCount);
     }
-    for (let round = 0; round < rounds; round += 1)
+    for (let round = 0; round < rounds; round += 1) {
+      reportStep('DELETE round', round, rounds);
       for (const { sender, latenciesMs } of measured) latenciesMs.push(...(await sender.send(count)));
+    }
   } finally {
     for (const { sender } of measured) await sender.close();
   }

@@ -4,6 +4,7 @@ import { withStore } from './bench-store.js';
 import { quantile } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { type OrderSample, whileOrdering } from './order-load.js';
+import { reportStep } from './progress.js';
 
 /**
  * The default number of leader kills, which is enough for the p99 to differ from the maximum. Each kill takes 5 to 15
@@ -29,7 +30,10 @@ export async function benchFailover({ kills = killsDefault, shoppers = 4 } = {})
     const outages: Outage[] = [];
     await whileOrdering(store.url, shoppers, async (samples) => {
       await sleep(2000);
-      for (let kill = 0; kill < kills; kill++) outages.push(await killLeaderOnce(store, samples));
+      for (let kill = 0; kill < kills; kill++) {
+        reportStep('kill', kill, kills);
+        outages.push(await killLeaderOnce(store, samples));
+      }
     });
     const report = await store.verify();
     const gaps = outages.map(({ silentMs }) => silentMs);

@@ -9,6 +9,7 @@ import { quantile, round } from './figures.js';
 import { writeGrownStore } from './grown-store.js';
 import type { Measurement } from './measurement.js';
 import { type OrderSample, whileOrdering } from './order-load.js';
+import { reportStep, steps } from './progress.js';
 import { withFolder } from './scratch-folder.js';
 
 const days = 10;
@@ -32,7 +33,7 @@ interface Figures {
 export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): Promise<Measurement> {
   const rows: Figures[] = [];
   await withFolder('toystore-growth-', async (folder) => {
-    for (const count of [shoppers, orders]) {
+    for (const count of steps('store size', [shoppers, orders])) {
       const file = join(folder, `${count}.toystore`);
       await writeGrownStore(file, { orders: count, days });
       rows.push(await measure(join(folder, `${count}`), file, seconds));
@@ -70,7 +71,9 @@ export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): P
 }
 
 async function measure(dataDir: string, importFrom: string, seconds: number): Promise<Figures> {
+  reportStep('import, phase', 0, 4);
   const imported = await startStore({ port: 'free', dataDir, importFrom, readyLimitMs: 600_000 });
+  reportStep('warm-up, phase', 1, 4);
   // An import writes the whole state as one snapshot. Place orders, so that the replicas replace it with their usual
   // kind, which is split into separately stored parts.
   await load(imported, seconds);
@@ -80,8 +83,10 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
   const store = await startStore({ port: 'free', dataDir, env: { NODE_OPTIONS: memoryCap } });
   const restartMs = performance.now() - startedAt;
   try {
+    reportStep('load, phase', 2, 4);
     const samples = await load(store, seconds);
     const took = samples.map(({ startedAtMs, acknowledgedAtMs }) => acknowledgedAtMs - startedAtMs);
+    reportStep('catch-up, phase', 3, 4);
     const catchUpMs = await measureCatchUp(store);
     const memory = await Promise.all(
       [...replicas, 'catalog'].map(async (name) => residentMegabytesOf(await pidOf(store, name))),

@@ -4,6 +4,7 @@ import { median, round, spread } from './figures.js';
 import { withoutPostgres } from './follow/conditions.js';
 import type { Measurement } from './measurement.js';
 import { hitMicros, timePhase, warmUp, warmUpChanges, type Phase } from './price-phases.js';
+import { reportStep, steps } from './progress.js';
 import { startRedis, type RedisServer } from './redis-server.js';
 
 const size = 5;
@@ -47,9 +48,9 @@ export async function benchInstances({ rounds = 25 } = {}): Promise<readonly Mea
   try {
     await PriceFleet.during({ ...shared, engine: 'none', size }, async (alone) => {
       // All processes get the same warm-up, because earlier load affects how V8 optimizes a hit.
-      for (const path of ['/toys', '/uncached', ...(redis ? ['/redis'] : [])])
+      for (const path of steps('baseline warm-up', ['/toys', '/uncached', ...(redis ? ['/redis'] : [])]))
         await warmUp(alone.ports, path, loads.busy);
-      for (const each of engines) {
+      for (const each of steps('configuration', engines)) {
         const environment = { ...shared.environment, OVERLAP: String(each.overlap) };
         const options = { program, environment, engine: each.engine, size };
         const bench = { alone, redis: each.overlap ? redis : undefined, rounds };
@@ -67,10 +68,11 @@ async function measure({ five, alone, redis, rounds }: Bench): Promise<Rounds> {
   const others = redis === undefined ? [] : [contestant(`cache-manager, ${redis.program}`, '/redis')];
   const contestants = [contestant('this cache', '/toys'), contestant('no cache', '/uncached'), ...others] as const;
   const measured: Rounds = { contestants, hitRatios: [] };
-  for (const { path } of contestants) await warmUp(five.ports, path, loads.busy);
+  for (const { path } of steps('warm-up', contestants)) await warmUp(five.ports, path, loads.busy);
   // V8 recompiles the hit path after a process has been idle, so each one is warmed up again.
   for (const fleet of [alone, five]) for (let at = 0; at < size; at += 1) await hitMicros(fleet, at);
   for (let count = 0; count < rounds; count += 1) {
+    reportStep('round', count, rounds);
     // The caching setups are measured back to back, because the speed of a shared machine changes within seconds.
     for (const load of ['busy', 'quiet'] as const) {
       for (const each of contestants)

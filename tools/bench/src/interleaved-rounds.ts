@@ -1,3 +1,5 @@
+import { reportStep } from './progress.js';
+
 export interface Schedule {
   readonly rounds: number;
   /** How long each benchmarked variant is measured in one round. */
@@ -10,15 +12,18 @@ export interface Schedule {
  * Measures every contestant once per round, one at a time. Every second round runs in reverse order, so that neither
  * a drift in the machine's speed nor the position within a round favours a contestant.
  *
+ * @param step what a round is called in the progress report
  * @returns the results of all rounds for each contestant, in the order of `contestants`
  */
 export async function interleavedRounds<Contestant, Result>(
   contestants: readonly Contestant[],
   rounds: number,
   measure: (contestant: Contestant) => Promise<Result>,
+  step = 'round',
 ): Promise<Result[][]> {
   const series = contestants.map((contestant) => ({ contestant, results: [] as Result[] }));
   for (let round = 0; round < rounds; round++) {
+    reportStep(step, round, rounds);
     const turns = round % 2 === 0 ? series : [...series].reverse();
     for (const { contestant, results } of turns) results.push(await measure(contestant));
   }

@@ -4,6 +4,7 @@ import { FileLogStore } from '@quorumkit/leader/internal';
 import { toLogIndex, toTerm } from '@quorumkit/raft';
 import type { PersistBatch } from '@quorumkit/raft';
 import { type Measurement } from './measurement.js';
+import { reportStep } from './progress.js';
 import { withFolder } from './scratch-folder.js';
 
 const entryBytes = 256;
@@ -27,6 +28,7 @@ export async function benchLogStore({ roundMs = 1000, rounds = 5 } = {}): Promis
   const byCount = new Map<number, Sample[]>(appenderCounts.map((count) => [count, []]));
   await withFolder('bench-log-', async (folder) => {
     for (let round = 0; round < rounds; round++) {
+      reportStep('round', round, rounds);
       raw.push(await rawRound(join(folder, `raw-${round}`), roundMs));
       for (const count of appenderCounts)
         byCount.get(count)?.push(await storeRound(join(folder, `log-${round}-${count}`), count, roundMs));

@@ -23,6 +23,7 @@ import { type Measurement, measurementAsMarkdown, printMeasurement } from './mea
 import { benchOrders } from './orders.js';
 import { benchOverload } from './overload.js';
 import { benchProductLists } from './product-lists.js';
+import { reportBenchmark } from './progress.js';
 import { benchReplicatedLog } from './replicated-log-bench.js';
 import { benchRestart } from './restart.js';
 import { useScratchFolder } from './scratch-folder.js';
@@ -167,8 +168,9 @@ if (charts !== undefined) mkdirSync(charts, { recursive: true });
 useScratchFolder();
 const print = given().json ? JSON.stringify : given().markdown ? measurementAsMarkdown : printMeasurement;
 let missed = 0;
-for (const measure of requested.flatMap((name) => measurements[name] ?? [])) {
-  for (const measurement of [await measure()].flat()) {
+for (const [offset, name] of requested.entries()) {
+  reportBenchmark(name, offset, requested.length);
+  for (const measurement of [(await measurements[name]?.()) ?? []].flat()) {
     missed += measurement.goals.filter((goal) => !goal.met).length;
     console.log(print(measurement));
     const { chart } = measurement;

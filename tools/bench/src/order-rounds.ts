@@ -29,8 +29,11 @@ export async function measureOrderSeries(
   services: readonly OrderService[],
   { rounds, seconds, warmUpSeconds }: Schedule,
 ): Promise<readonly OrderSeries[]> {
-  await interleavedRounds(services, 2, ({ url }) =>
-    lightOrderLoad({ url, connections: warmUpConnections, seconds: warmUpSeconds / 2 }),
+  await interleavedRounds(
+    services,
+    2,
+    ({ url }) => lightOrderLoad({ url, connections: warmUpConnections, seconds: warmUpSeconds / 2 }),
+    'warm-up round',
   );
   // Each round measures every connection count, so that the samples of each count are spread over the whole run.
   const turns = connectionCounts.flatMap((connections) => services.map((service) => ({ service, connections })));

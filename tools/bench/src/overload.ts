@@ -7,6 +7,7 @@ import { benchProducts, withStore } from './bench-store.js';
 import { quantile, round } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { storeService } from './order-services.js';
+import { reportStep } from './progress.js';
 
 /** The number of orders that a frontend handles concurrently (`ORDERS_MAX`). */
 const concurrentOrdersMax = 160;
@@ -26,10 +27,12 @@ interface Tally {
  */
 export async function benchOverload({ seconds = 6, warmUpSeconds = 8 } = {}): Promise<Measurement> {
   return withStore(async (store) => {
+    reportStep('warm-up', 0, 1);
     await shop(store.url, 64, warmUpSeconds);
     const rows: (string | number)[][] = [];
     const { cpuMicros } = await storeService(store);
     const measure = async (title: string, shoppers: number, forSeconds = seconds) => {
+      reportStep('load level', rows.length, 5);
       const tally = await shop(store.url, shoppers, forSeconds, cpuMicros);
       const rate = tally.placedMs.length / forSeconds;
       const rejectedP99 = tally.rejectedMs.length === 0 ? 0 : quantile(tally.rejectedMs, 0.99);

@@ -4,6 +4,7 @@ import { cpuMicrosOf } from './cpu-time.js';
 import { median, ratiosByRound, round, spread } from './figures.js';
 import { loadGet } from './http-load.js';
 import type { Measurement } from './measurement.js';
+import { reportStep } from './progress.js';
 
 interface List {
   readonly name: string;
@@ -32,7 +33,11 @@ export async function benchProductLists({ rounds = 5, seconds = 2 } = {}): Promi
           of('10,000 toys, last page', large, 1000, '/products?page=10'),
           of('10,000 toys, first page compressed', large, 1000, '/products?page=1', 'br'),
         ];
-        for (let number = 0; number <= rounds; number++) for (const list of lists) await measure(list, seconds);
+        for (let number = 0; number <= rounds; number++) {
+          if (number === 0) reportStep('warm-up', 0, 1);
+          else reportStep('round', number - 1, rounds);
+          for (const list of lists) await measure(list, seconds);
+        }
         // The first round was the warm-up.
         for (const { micros, perSecond } of lists) [micros, perSecond].forEach((samples) => samples.shift());
         return toMeasurement(lists, { rounds, seconds });

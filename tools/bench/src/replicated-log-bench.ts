@@ -4,6 +4,7 @@ import { median, ratiosByRound, round, spread } from './figures.js';
 import { LogGroup, payloadBytes, type Proposed } from './log-group.js';
 import { type LogEngine, startLogEngines } from './log-engines.js';
 import type { Measurement } from './measurement.js';
+import { reportStep } from './progress.js';
 import { newFolder } from './scratch-folder.js';
 
 const proposerCounts = [1, 64, 256] as const;
@@ -28,11 +29,13 @@ export async function benchReplicatedLog({ roundMs = 1000, rounds = 5 } = {}): P
   const syncs: number[] = [];
   try {
     for (const [position, engine] of engines.entries()) {
+      reportStep('starting group', position, engines.length);
       const group = await LogGroup.start(join(folder, String(position)), engine.server);
       contestants.push({ engine, group, rounds: new Map(proposerCounts.map((count) => [count, []])) });
       await group.propose(64, 1000);
     }
     for (let number = 0; number < rounds; number++) {
+      reportStep('round', number, rounds);
       syncs.push(await syncMs(join(folder, `raw-${number}`)));
       for (const count of proposerCounts)
         for (const { group, rounds: done } of contestants) done.get(count)?.push(await group.propose(count, roundMs));

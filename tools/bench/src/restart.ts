@@ -4,6 +4,7 @@ import { withStore } from './bench-store.js';
 import { lightOrderLoad } from './light-order-load.js';
 import type { Measurement } from './measurement.js';
 import { whileOrdering } from './order-load.js';
+import { reportStep } from './progress.js';
 import { restartReport } from './restart-report.js';
 import { loadingCpuSeconds, measureStarts } from './store-starts.js';
 
@@ -20,9 +21,16 @@ export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
     const outagesWithManyOrders: number[] = [];
     const fill = async (): Promise<number> =>
       (await lightOrderLoad({ url: store.url, connections: 128, seconds: 2 })).length;
-    for (let round = 0; round < rounds; round++) outages.push(await outageSeconds(store));
-    for (let placed = 0; placed < manyOrders;) placed += await fill();
     for (let round = 0; round < rounds; round++) {
+      reportStep('restart', round, rounds);
+      outages.push(await outageSeconds(store));
+    }
+    for (let placed = 0; placed < manyOrders;) {
+      reportStep('placing order', placed, manyOrders);
+      placed += await fill();
+    }
+    for (let round = 0; round < rounds; round++) {
+      reportStep('restart with many orders', round, rounds);
       // Place more orders first, so that the number of entries since the last snapshot differs at each kill.
       if (round > 0) await fill();
       outagesWithManyOrders.push(await outageSeconds(store));

@@ -6,6 +6,7 @@ import { randomProduct, withStores } from './bench-store.js';
 import { median, quantile, round, spread, sum } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { type OrderService, storeService } from './order-services.js';
+import { reportStep } from './progress.js';
 
 /** This rate does not saturate the cores, so contention between stores does not inflate the cost of an order. */
 const purchasesPerStoreAndSecond = 10;
@@ -27,9 +28,12 @@ export async function benchSplit({ counts = [1, 2, 4], rounds = 5, seconds = 4 }
   return withStores(Math.max(...counts), async (stores) => {
     const services = await Promise.all(stores.map(storeService));
     const byCount = new Map<number, Round[]>(counts.map((count) => [count, []]));
+    reportStep('warm-up', 0, 1);
     await measure(services, seconds);
-    for (let number = 0; number < rounds; number++)
+    for (let number = 0; number < rounds; number++) {
+      reportStep('round', number, rounds);
       for (const count of counts) byCount.get(count)?.push(await measure(services.slice(0, count), seconds));
+    }
     return toMeasurement(byCount, { rounds, seconds, unsound: await unsoundOf(stores) });
   });
 }

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findFreeBasePort } from '@toystore/lab';
 import { childrenOf, residentMegabytesOf } from './cpu-time.js';
+import { reportStep } from './progress.js';
 import { newFolder } from './scratch-folder.js';
 import { thisCheckout } from './this-checkout.js';
 import { whileOpen } from './while-open.js';
@@ -14,6 +15,7 @@ const idleSeconds = 10;
 export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record<string, readonly number[]>>> {
   const seconds = { catalog: [] as number[], order: [] as number[], frontend: [] as number[] };
   for (let round = 0; round < rounds; round++) {
+    reportStep('code loading round', round, rounds);
     for (const [service, samples] of Object.entries(seconds)) {
       const command = ['-c', 'PORT=none "$0" "$1"; times', process.execPath, `apps/${service}/bundle/main.js`];
       const { stdout, stderr } = await promisify(execFile)('sh', command, { cwd: thisCheckout });
@@ -36,6 +38,7 @@ export async function measureStarts(
   const opening: number[] = [];
   let idleMegabytes: readonly number[] = [];
   for (let round = 1; round <= rounds; round++) {
+    reportStep('store start', round - 1, rounds);
     const startedAtMs = performance.now();
     const args = ['start', '--', '--port', port, '--data-dir', dataDir];
     await whileOpen({ command: 'npm', args, cwd: thisCheckout }, async (npm) => {

@@ -1,5 +1,6 @@
 import type { Schedule } from '../interleaved-rounds.js';
 import type { Measurement } from '../measurement.js';
+import { reportStep } from '../progress.js';
 import { thisCheckout } from '../this-checkout.js';
 import { compareReport } from './compare-report.js';
 import type { Comparison } from './comparison.js';
@@ -24,8 +25,8 @@ export async function benchCompare({
 }: CompareOptions): Promise<readonly Measurement[]> {
   const comparisons: Comparison[] = [];
   const conditions = [`Node.js ${process.versions.node}.`];
-  for (const name of only) {
-    process.stderr.write(`Comparing ${name} …\n`);
+  for (const [offset, name] of only.entries()) {
+    reportStep(`${name}, comparison`, offset, only.length);
     const compared = await measures[name]([thisCheckout, baseline], { rounds, seconds, warmUpSeconds, kills });
     comparisons.push(...compared.comparisons);
     conditions.push(`Measure "${name}": ${compared.conditions}.`);

@@ -13,7 +13,7 @@ const generatorWarmUpSweeps = 4;
 
 /** Times the assignment's experiment on stores that have just started, so the result includes JIT compilation. */
 export async function experiment(checkouts: Pair<string>, { rounds }: Schedule): Promise<Compared> {
-  await withStore(({ url }) => interleavedRounds([url], generatorWarmUpSweeps, sweepSeconds));
+  await withStore(({ url }) => interleavedRounds([url], generatorWarmUpSweeps, sweepSeconds, 'warm-up round'));
   const [current = [], baseline = []] = await interleavedRounds(checkouts, rounds, async (checkout) =>
     withStore(({ url }) => sweepSeconds(url), { start: await startStoreOf(checkout) }),
   );

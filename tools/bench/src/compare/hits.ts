@@ -2,6 +2,7 @@ import { copyFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
 import { lightGetLoad } from '../light-get-load.js';
+import { reportStep, steps } from '../progress.js';
 import { newFolder } from '../scratch-folder.js';
 import { startServer, type ServerProcess } from '../server-process.js';
 import type { Pair } from './checkout.js';
@@ -24,9 +25,12 @@ export async function hits([current, baseline]: Pair<string>, schedule: Schedule
   const short = { rounds: 4 * schedule.rounds, seconds: schedule.seconds / 20 };
   const entries = [await serverEntryFor(current), await serverEntryFor(baseline)];
   const comparisons: Comparison[] = [];
-  for (const platform of platforms) {
+  for (const platform of steps('platform', platforms)) {
     const pairs: number[][][] = [];
-    for (let count = 0; count < processPairs; count++) pairs.push(await measureNewProcesses(entries, platform, short));
+    for (let count = 0; count < processPairs; count++) {
+      reportStep('process pair', count, processPairs);
+      pairs.push(await measureNewProcesses(entries, platform, short));
+    }
     comparisons.push({
       name: `µs of CPU per guarded hit on ${platform}`,
       current: pairs.flatMap(([rounds = []]) => rounds),

@@ -66,7 +66,7 @@ async function reads(checkouts: Pair<string>, schedule: Schedule): Promise<Compa
   const [current = [], baseline = []] = await withStorePair(
     checkouts,
     async (stores) => {
-      await interleavedRounds(stores, 1, (store) => read(store, warmUpSeconds));
+      await interleavedRounds(stores, 1, (store) => read(store, warmUpSeconds), 'warm-up round');
       return interleavedRounds(stores, schedule.rounds, (store) => read(store, seconds));
     },
     // The same setting as in `bench cache`: request logging is not part of the comparison.
@@ -117,7 +117,7 @@ async function afterWarmUpRound<T>(
   rounds: number,
   measure: (side: T) => Promise<number>,
 ): Promise<Sides> {
-  await interleavedRounds(pair, 1, measure);
+  await interleavedRounds(pair, 1, measure, 'warm-up round');
   const [current = [], baseline = []] = await interleavedRounds(pair, rounds, measure);
   return { current, baseline };
 }

@@ -3,6 +3,7 @@ import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import type pg from 'pg';
 import { interleavedRounds } from '../interleaved-rounds.js';
 import type { Measurement } from '../measurement.js';
+import { reportStep } from '../progress.js';
 import type { BarrierRound } from './barrier-server.js';
 import { barrierReport, type LogSample, logSizeReport } from './change-log-report.js';
 import { machineConditions, withoutPostgres } from './conditions.js';
@@ -57,6 +58,7 @@ async function withScenarios<T>(
   use: (running: readonly Running[]) => Promise<T>,
 ): Promise<T> {
   if (next === undefined) return use(running);
+  reportStep('starting database', running.length, scenarios.length);
   return PrivateDatabase.during(async (database) =>
     withScenarios(others, [...running, await start(database, next)], use),
   );
@@ -91,10 +93,12 @@ async function measure(
   running: readonly Running[],
   { rounds, seconds }: { readonly rounds: number; readonly seconds: number },
 ): Promise<readonly Measurement[]> {
+  reportStep(`sampling the log size for ${seconds} s, phase`, 0, 2);
   const sizes = await Promise.all(
     running.map(async (each) => ({ name: each.name, samples: await sampleLog(each, seconds) })),
   );
-  await interleavedRounds(running, 1, timeBarriers);
+  reportStep('timing cache hits, phase', 1, 2);
+  await interleavedRounds(running, 1, timeBarriers, 'warm-up round');
   const series = await interleavedRounds(running, rounds, timeBarriers);
   const barriers = running.map(({ name }, offset) => ({ name, rounds: series[offset] ?? [] }));
   const machine = await machineConditions((running[0] as Running).observer);

@@ -1,6 +1,7 @@
 import { interleavedRounds } from '../interleaved-rounds.js';
 import { type GetLoadOptions, type GetRound, lightGetLoad } from '../light-get-load.js';
 import type { Measurement } from '../measurement.js';
+import { reportStep } from '../progress.js';
 import type { ServerProcess } from '../server-process.js';
 import { apiKey, articlesSql, startWriter } from './articles.js';
 import { machineConditions } from './conditions.js';
@@ -34,13 +35,17 @@ export async function measureCrud(
   const [plain, following] = await Promise.all([start('none'), start('following')]);
   const beforeRequest = await startWriter(database);
 
+  const comparison = (offset: number, subject: Load, reference: Load): Promise<CrudComparison> => {
+    reportStep('CRUD workload', offset, 3);
+    return compare(subject, reference, rounds);
+  };
   const comparisons = {
-    hit: await compare(at(following, '/articles/1'), at(plain, '/articles/1'), rounds),
-    mixed: await compare(mixedLoad(following), mixedLoad(plain), rounds),
-    paused: await compare(
+    hit: await comparison(0, at(following, '/articles/1'), at(plain, '/articles/1')),
+    mixed: await comparison(1, mixedLoad(following), mixedLoad(plain)),
+    paused: await comparison(
+      2,
       { ...atRandom(following, '/paused'), beforeRequest },
       { ...atRandom(following, '/unmarked'), beforeRequest },
-      rounds,
     ),
   };
   const conditions =

@@ -3,6 +3,7 @@ import type pg from 'pg';
 import { interleavedRounds } from '../interleaved-rounds.js';
 import { type GetRound, lightGetLoad } from '../light-get-load.js';
 import type { Measurement } from '../measurement.js';
+import { steps } from '../progress.js';
 import { type RedisServer, startRedis } from '../redis-server.js';
 import type { ServerProcess } from '../server-process.js';
 import { apiKey, articlesSql, newestArticleId, startWriter } from './articles.js';
@@ -47,7 +48,7 @@ export async function benchFollowReads({ rounds = 15 } = {}): Promise<readonly M
   if (!hasPostgres) return [withoutPostgres('A list endpoint')];
   const typeormFolder = await installTypeorm();
   const measurements: Measurement[] = [];
-  for (const platform of platforms) {
+  for (const platform of steps('platform', platforms)) {
     const redis = await startRedis();
     try {
       const setup = { platform, typeormFolder, redis, rounds };
@@ -66,10 +67,16 @@ async function measure(database: PrivateDatabase, setup: Setup): Promise<Measure
   await client.query(articlesSql);
   const routes = await startRoutes(database, setup);
   // Warm up the database-querying routes first, because their writes would invalidate the other routes' cache entries.
-  for (const kind of ['queries', 'hits']) await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
+  for (const kind of steps('warm-up', ['queries', 'hits']))
+    await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
   const concurrent = await interleavedRounds(routes, rounds, (route) => load(route, 16));
   const lists = routes.filter(({ path }) => path === '/list');
-  const sequential = await interleavedRounds(lists, Math.ceil(rounds / 3), (route) => load(route, 1));
+  const sequential = await interleavedRounds(
+    lists,
+    Math.ceil(rounds / 3),
+    (route) => load(route, 1),
+    'sequential round',
+  );
   const machine = await machineConditions(client);
   const series: Partial<Record<RouteName, RouteSeries>> = {};
   for (const [offset, route] of routes.entries()) {

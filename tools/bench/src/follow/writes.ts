@@ -3,6 +3,7 @@ import type pg from 'pg';
 import { median, medianAndRange, ratiosByRound } from '../figures.js';
 import { interleavedRounds } from '../interleaved-rounds.js';
 import type { Measurement } from '../measurement.js';
+import { steps } from '../progress.js';
 import { machineConditions, withoutPostgres } from './conditions.js';
 import { createCounterTables, increment } from './counters.js';
 import { meanMicros } from './mean-micros.js';
@@ -52,7 +53,7 @@ export async function benchFollowWrites({ rounds = 30 } = {}): Promise<Measureme
     await database.startApplication('barrier-server.js', { TABLES: watchedNames.join(',') });
     await expectWatchedTables(client);
     const series: WriteSeries[] = [];
-    for (const write of writes) series.push(await measure(client, write, rounds));
+    for (const write of steps('kind of write', writes)) series.push(await measure(client, write, rounds));
     return {
       title,
       conditions:
@@ -90,11 +91,14 @@ async function expectWatchedTables(client: pg.Client): Promise<void> {
 
 async function measure(client: pg.Client, write: Write, rounds: number): Promise<WriteSeries> {
   await client.query(`set synchronous_commit = ${write.synchronousCommit}`);
-  const time = (count: number, seconds: number): Promise<number[][]> =>
-    interleavedRounds([tables.watched, tables.unwatched], count, (table) =>
-      meanMicros(seconds, (sequence) => write.run(client, { table, sequence })),
+  const time = (count: number, seconds: number, step?: string): Promise<number[][]> =>
+    interleavedRounds(
+      [tables.watched, tables.unwatched],
+      count,
+      (table) => meanMicros(seconds, (sequence) => write.run(client, { table, sequence })),
+      step,
     );
-  await time(1, warmUpSeconds);
+  await time(1, warmUpSeconds, 'warm-up round');
   const [watched = [], unwatched = []] = await time(rounds, roundSeconds);
   return { write, watched, unwatched, ratios: ratiosByRound(watched, { to: unwatched }) };
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobRow } from '@quorumkit/leader';
 import type { Measurement } from '../measurement.js';
+import { reportStep } from '../progress.js';
 import { withFolder } from '../scratch-folder.js';
 import { onEachEngine } from './job-engines.js';
 import { JobGroup, type JobMember, until } from './job-group.js';
@@ -32,17 +33,22 @@ export async function benchJobDeployments({ restarts }: { readonly restarts: num
   const findings = await withFolder('job-calls-', (folder) =>
     onEachEngine(
       (engine) => ({ jobCount: 0, workload: 'deployments', callLog: join(folder, engine) }),
-      (group, engine) => deploy(group, restarts, join(folder, engine)),
+      (group, engine) => deploy(group, restarts, { engine, callLog: join(folder, engine) }),
     ),
   );
   return report(findings, restarts);
 }
 
-async function deploy(group: JobGroup, restarts: number, callLog: string): Promise<Omit<Findings, 'name'>> {
+async function deploy(
+  group: JobGroup,
+  restarts: number,
+  { engine, callLog }: { readonly engine: string; readonly callLog: string },
+): Promise<Omit<Findings, 'name'>> {
   await (await group.leader()).request('addMinutely', schedules);
   const kills: Kill[] = [];
   const from = Date.now();
   for (let restart = 0; restart < restarts; restart++) {
+    reportStep(`${engine}, restart`, restart, restarts);
     await sleep(Math.random() * 2000);
     const leader = await group.leader();
     const member = restart % 2 === 0 ? leader : (group.members[restart % 3] as JobMember);

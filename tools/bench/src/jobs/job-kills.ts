@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { JobRow } from '@quorumkit/leader';
 import { quantile } from '../figures.js';
 import type { Measurement } from '../measurement.js';
+import { reportStep } from '../progress.js';
 import { onEachEngine } from './job-engines.js';
 import { JobGroup, until } from './job-group.js';
 import { faultlessGoal, outcomeColumns, outcomeCounts } from './job-outcomes.js';
@@ -21,14 +22,15 @@ interface Findings {
 /** Repeatedly kills the leader while a job is due every second, and compares the job's calls with its history. */
 export async function benchJobKills({ kills }: { readonly kills: number }): Promise<Measurement> {
   const setup = () => ({ jobCount: 1 });
-  return report(await onEachEngine(setup, (group) => killLeaders(group, kills)), kills);
+  return report(await onEachEngine(setup, (group, engine) => killLeaders(group, kills, engine)), kills);
 }
 
-async function killLeaders(group: JobGroup, kills: number): Promise<Findings> {
+async function killLeaders(group: JobGroup, kills: number, engine: string): Promise<Findings> {
   const findings: Findings = { rows: new Map(), faults: [], lateMs: [] };
   const runFrom = (from: number): Promise<Call> => until('a run', () => group.calls.find(({ dueAt }) => dueAt >= from));
   await runFrom(0);
   for (let kill = 0; kill < kills; kill++) {
+    reportStep(`${engine}, kill`, kill, kills);
     await group.leader();
     await sleep(Math.random() * secondMs);
     const leader = await group.leader();

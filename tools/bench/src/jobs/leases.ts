@@ -3,6 +3,7 @@ import { startPostgres } from '@quorumkit/leader/internal/testing';
 import { Client } from 'pg';
 import { median, medianAndRange } from '../figures.js';
 import type { Measurement } from '../measurement.js';
+import { reportStep, steps } from '../progress.js';
 import { JobGroup, type JobMember } from './job-group.js';
 
 /** The number of idle load measurements. Their median excludes PostgreSQL's background work, such as autovacuum. */
@@ -20,8 +21,9 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
   let byDefault: string;
   try {
     await database.connect();
+    reportStep('default lease, idle window', 0, 1);
     byDefault = await defaultCost(server.url, database);
-    for (const leaseMs of leasesMs) {
+    for (const leaseMs of steps('lease duration', leasesMs)) {
       const setup = { server: server.url, jobCount: 0, leaseMs };
       const idle = await JobGroup.during({ ...setup, workload: 'schedules' }, (group) => idleCost(group, database));
       const cached = await JobGroup.during({ ...setup, workload: 'cache' }, async (group) => [
@@ -72,7 +74,10 @@ async function idleCost(group: JobGroup, database: Client): Promise<string[]> {
   await group.leader();
   await sleep(3000);
   const rates: Rates[] = [];
-  for (let window = 0; window < windows; window++) rates.push(await ratesOver(windowMs, database, slotsSql));
+  for (let window = 0; window < windows; window++) {
+    reportStep('idle window', window, windows);
+    rates.push(await ratesOver(windowMs, database, slotsSql));
+  }
   return [
     median(rates.map(([commits]) => commits)).toFixed(1),
     median(rates.map(([, megabytes]) => megabytes)).toFixed(0),
@@ -98,6 +103,7 @@ async function ratesOver(durationMs: number, database: Client, counterSql: strin
 async function firstWrite(group: JobGroup, rounds: number, fail: (leader: JobMember) => unknown): Promise<string> {
   const seconds: number[] = [];
   for (let turn = 0; turn < rounds; turn++) {
+    reportStep('failover', turn, rounds);
     // Followers need a moment to connect to a new leader.
     await sleep(3000);
     const leader = await group.leader();

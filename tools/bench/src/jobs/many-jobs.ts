@@ -1,5 +1,6 @@
 import { round } from '../figures.js';
 import type { Measurement } from '../measurement.js';
+import { steps } from '../progress.js';
 import { withEngines } from './job-engines.js';
 import { JobGroup, until } from './job-group.js';
 
@@ -10,8 +11,8 @@ const runs = 50;
 export function benchManyJobs(): Promise<Measurement> {
   return withEngines(async (engines) => {
     const rows: (string | number)[][] = [];
-    for (const { name, server } of engines)
-      for (const jobCount of [100, 1000])
+    for (const { name, server } of steps('engine', engines))
+      for (const jobCount of steps('job count', [100, 1000]))
         rows.push([name, jobCount, ...(await JobGroup.during({ server, jobCount }, measure))]);
     return {
       title: 'Many jobs',

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { median, medianAndRange, ratiosByRound, round } from '../figures.js';
 import type { Measurement } from '../measurement.js';
+import { reportStep, steps } from '../progress.js';
 import { withEngines } from './job-engines.js';
 import { JobGroup } from './job-group.js';
 
@@ -26,13 +27,15 @@ export function benchSchedules({ rounds = 3 }: { readonly rounds?: number }): Pr
   return withEngines(async (engines) => {
     const rows: (string | number)[][] = [];
     const goals: Measurement['goals'][number][] = [];
-    for (const { name, server } of engines) {
+    for (const { name, server } of steps('engine', engines)) {
       const setup = { server, jobCount: 0, workload: 'schedules' } as const;
       const samples = loads.map((): Sample[] => []);
-      for (let turn = 0; turn < rounds; turn++)
+      for (let turn = 0; turn < rounds; turn++) {
+        reportStep('round', turn, rounds);
         for (const [offset, load] of loads.entries())
           if (turn === 0 || load.count <= 10_000)
             samples[offset]?.push(await JobGroup.during(setup, (group) => measure(group, load)));
+      }
       const cpu = samples.map((own) => own.map(({ cpuMsPerRun }) => cpuMsPerRun));
       for (const [offset, own] of samples.entries()) {
         const ratios = ratiosByRound(cpu[offset] ?? [], { to: (cpu[0] ?? []).slice(0, own.length) });
