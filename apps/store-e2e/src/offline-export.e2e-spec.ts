@@ -57,9 +57,9 @@ describe("the manual's recovery of a store from one order replica and one catalo
   }, 240_000);
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  /** Runs the lab command of a code block in docs/store/deploy.md, with `machine` in place of /var/lib/toystore. */
+  /** Runs the lab command of a code block in docs/store/backup.md, with `machine` in place of /var/lib/toystore. */
   async function follow(block: string, machine: string, settings = folder): Promise<string> {
-    const line = namedBlock('store/deploy.md', block).split('\n').at(-1) ?? '';
+    const line = namedBlock('store/backup.md', block).split('\n').at(-1) ?? '';
     const command = line
       .replace('npm run lab --', `"${process.execPath}" "${labMain}"`)
       .replace('shop.toystore', join(folder, 'shop.toystore'))
@@ -112,8 +112,8 @@ describe("the manual's recovery of a store from one order replica and one catalo
         await writeFile(join(machine, 'store.env'), `ENGINE=${server.url}\nSTORE_NAME=restored\n`);
         await follow('export-offline', join(folder, 'after-6'));
 
-        expect(await follow('import-machine', machine, machine)).toContain('without another import');
-        await expect(follow('import-machine', machine, machine)).rejects.toThrow('One import is enough');
+        expect(await follow('engine-import', machine, machine)).toContain('without another import');
+        await expect(follow('engine-import', machine, machine)).rejects.toThrow('One import is enough');
 
         const store = await startStore({
           port: 'free',

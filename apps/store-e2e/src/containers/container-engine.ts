@@ -101,6 +101,15 @@ export class ContainerEngine {
     return stdout;
   }
 
+  /** Runs a shell script on the machine. Its `docker` is this engine, and its `docker compose` reads these files. */
+  async shell(script: string, cwd: string, files: readonly string[] = []): Promise<string> {
+    const compose = ['docker-compose', ...files.flatMap((file) => ['-f', file])].join(' ');
+    const docker = `docker() { if [ "$1" = compose ]; then shift; ${compose} "$@"; else podman "$@"; fi; }`;
+    const command = ['sh', '-c', `exec </dev/null\n${docker}\n${script}`];
+    const [program, ...there] = this.network.commandOn(this.machine, command);
+    return (await run(program, there, { cwd, env: this.env, maxBuffer: outputBytesMax })).stdout;
+  }
+
   async stop(): Promise<void> {
     await this.podman('rm', '--all', '--force', '--time=0');
     this.service.kill('SIGTERM');

@@ -27,24 +27,20 @@ export interface Image {
  * its manifest. Its volume is a folder.
  */
 export class LoopbackCluster {
-  private readonly pods: Pods;
+  private readonly network = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
   private readonly processes = new Map<Pod, ChildProcess>();
+  private pods = this.podsOf([]);
 
   private constructor(
-    objects: readonly KubernetesObject[],
     private readonly folder: string,
     private readonly image: Image,
-  ) {
-    const network = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
-    this.pods = new Pods(objects, (number) => `${network}.${number + 1}`);
-  }
+  ) {}
 
   /** Starts all pods as local processes, and resolves when all their Kubernetes probes succeed. */
   static async start(objects: readonly KubernetesObject[], image: Image = {}): Promise<LoopbackCluster> {
-    const cluster = new LoopbackCluster(objects, await mkdtemp(join(tmpdir(), 'kubernetes-pods-')), image);
+    const cluster = new LoopbackCluster(await mkdtemp(join(tmpdir(), 'kubernetes-pods-')), image);
     try {
-      for (const pod of cluster.pods.all) await cluster.launch(pod);
-      for (const pod of cluster.pods.all) await cluster.untilReady(pod);
+      await cluster.replacePods(objects);
     } catch (error) {
       await cluster.stop();
       throw error;
@@ -64,14 +60,48 @@ export class LoopbackCluster {
     return (await promisify(execFile)('sh', ['-c', command], { cwd: checkout, env: this.environmentOf(pod) })).stdout;
   }
 
-  async stop(): Promise<void> {
+  /** Defines a shell function `kubectl` that performs `exec` and `cp` on these pods, which takes a kubelet otherwise. */
+  kubectlFunction(): string {
+    const cases = this.pods.all.flatMap((pod) => {
+      const env = Object.entries(this.environmentOf(pod)).map(([variable, value]) => `'${variable}=${value}'`);
+      const run = `env -i ${env.join(' ')} "$@"`;
+      return [
+        ...[pod.name, `${pod.workload.kind.toLowerCase()}/${pod.workload.metadata.name}`].flatMap((target) => [
+          `'exec ${target} -- '*) shift 3; ${run} </dev/null;;`,
+          `'exec -i ${target} -- '*) shift 4; cat | ${run};;`,
+        ]),
+        ...(pod.container.volumeMounts ?? []).map(
+          ({ mountPath }) => `'cp ${pod.name}:${mountPath} '*) cp -R ${this.volumeOf(pod.name)} "$3";;`,
+        ),
+      ];
+    });
+    return `kubectl() { case "$*" in\n${cases.join('\n')}\n*) return 1;; esac; }`;
+  }
+
+  volumeOf(pod: string): string {
+    return join(this.folder, pod);
+  }
+
+  /** Kills all pods, starts those of `objects` on the same volumes, and resolves when their probes succeed. */
+  async replacePods(objects: readonly KubernetesObject[]): Promise<void> {
     const running = [...this.processes.values()].filter(isRunning);
     await Promise.all(running.map((child) => (child.kill('SIGKILL'), once(child, 'exit'))));
+    this.pods = this.podsOf(objects);
+    for (const pod of this.pods.all) await this.launch(pod);
+    for (const pod of this.pods.all) await this.untilReady(pod);
+  }
+
+  async stop(): Promise<void> {
+    await this.replacePods([]);
     await rm(this.folder, { recursive: true, force: true });
   }
 
+  private podsOf(objects: readonly KubernetesObject[]): Pods {
+    return new Pods(objects, (number) => `${this.network}.${number + 1}`);
+  }
+
   private async launch(pod: Pod): Promise<void> {
-    await mkdir(join(this.folder, pod.name));
+    await mkdir(this.volumeOf(pod.name), { recursive: true });
     const args = pod.container.args ?? this.image.args ?? [];
     const child = spawn(process.execPath, [`--import=${orphanGuard}`, ...args], {
       cwd: checkout,
@@ -89,7 +119,7 @@ export class LoopbackCluster {
       (pod.container.volumeMounts ?? []).some(({ mountPath }) => mountPath === path);
     const env = Object.entries(this.pods.environmentOf(pod)).map(([variable, value]) => [
       variable,
-      isVolume(value) ? join(this.folder, pod.name) : value,
+      isVolume(value) ? this.volumeOf(pod.name) : value,
     ]);
     return {
       PATH: process.env['PATH'],
@@ -102,7 +132,7 @@ export class LoopbackCluster {
 
   private async untilReady(pod: Pod): Promise<void> {
     const { startupProbe, readinessProbe, livenessProbe } = pod.container;
-    for (const { httpGet } of [startupProbe, readinessProbe, livenessProbe]) {
+    for (const { httpGet } of [startupProbe, readinessProbe, livenessProbe].filter((probe) => probe !== undefined)) {
       const url = `http://${pod.address}:${portOf(pod, httpGet.port)}${httpGet.path}`;
       const isUp = async (): Promise<boolean> => {
         if (!isRunning(this.processes.get(pod))) throw new Error('Its process has ended.');

@@ -94,7 +94,7 @@ export class SimulatedNode {
       await this.server.call('DELETE', `${path}?gracePeriodSeconds=0`);
       return false;
     }
-    const { initialDelaySeconds = 0 } = pod.spec.containers[0].readinessProbe;
+    const { initialDelaySeconds = 0 } = pod.spec.containers[0].readinessProbe ?? {};
     const ageSeconds = this.nowSeconds - (this.startedAtSeconds.get(uid) ?? 0);
     const passes = ageSeconds >= initialDelaySeconds && !this.failing.has(name);
     if (passes === isReady(pod)) return true;

@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
 import { UndiciTransport } from '@toystore/contracts';
+import { backupScript } from '../backup-script.js';
 import { ApiServer, hasApiServer } from '../kubernetes/api-server.js';
 import { checkout, LoopbackCluster } from '../kubernetes/loopback-cluster.js';
 import type { KubernetesObject, Workload } from '../kubernetes/manifest.js';
@@ -54,12 +56,7 @@ if (!isPossible)
     const cluster = await LoopbackCluster.start(await objectsOf('store'));
     try {
       const orders: unknown[] = [];
-      for (const baseUrl of cluster.endpointsOf('frontend')) {
-        const transport = new UndiciTransport({ baseUrl, receiver: 'store', connections: 1 });
-        const shop = new StallTolerantClient(transport, { sessionId: 'kubernetes' });
-        orders.push(await shop.placeOrder({ name: 'tux', quantity: 1, key: baseUrl, deadlineMs: 20_000 }));
-        await transport.close();
-      }
+      for (const baseUrl of cluster.endpointsOf('frontend')) orders.push(await placeOrder(baseUrl, baseUrl));
       const podCommands = commands.flatMap((command) => inPod.exec(command)?.[1] ?? []);
       const outputs: string[] = [];
       for (const command of podCommands) outputs.push(await cluster.exec('frontend-0', command));
@@ -187,6 +184,51 @@ if (!isPossible)
       expect(node.deletions).toMatchObject([2, 1, 0].map((ordinal) => ({ pod: `order-${ordinal}`, othersReady: 2 })));
     });
 
+    it('backs up the store, exports its last volumes after the loss of two nodes, and restores the backup', async () => {
+      const folder = await mkdtemp(join(tmpdir(), 'kubernetes-backup-'));
+      const manifest = await objectsOf('store');
+      const cluster = await LoopbackCluster.start(manifest);
+      const script = (step: string): string => backupScript(`kubernetes-${step}`, folder);
+      const inPods = async (step: string): Promise<string> =>
+        (await server.run(`${cluster.kubectlFunction()}\n${script(step)}`, checkout)).stdout;
+      const sell = (key: string): Promise<unknown> => placeOrder(cluster.endpointsOf('frontend')[0] ?? '', key);
+      try {
+        await sell('saved');
+        await inPods('backup');
+        await sell('lost');
+        await cluster.exec('frontend-0', 'env | node tools/lab/dist/main.js verify --env /dev/stdin');
+        await cluster.replacePods([]);
+        for (const pod of ['order-1', 'order-2', 'catalog-0', 'catalog-2'])
+          await rm(cluster.volumeOf(pod), { recursive: true });
+
+        await runWithNode(script('stop'));
+        await cluster.replacePods(await objectsOf('store'));
+        expect(await inPods('export')).toContain('has 2 orders');
+        await copyFile(join(folder, 'monday.toystore'), join(folder, 'shop.toystore'));
+        const archive = /are now in (\S+)\./.exec(await inPods('import'))?.[1] ?? '';
+        await runWithNode(script('start'));
+        const restored = await objectsOf('store');
+        expect(restored).toMatchObject(manifest.map((object) => ('spec' in object ? { spec: object.spec } : {})));
+        await cluster.replacePods(restored);
+
+        expect(await inPods('verify')).toContain('Every invariant holds: 1 order on 3 replicas');
+        expect([await sell('new'), await sell('saved')]).toMatchObject([{ orderNumber: 1 }, { orderNumber: 0 }]);
+        expect(await cluster.exec('order-0', `ls ${archive}/order`)).toContain('orders.csv');
+      } finally {
+        await cluster.stop();
+        await rm(folder, { recursive: true, force: true });
+      }
+    }, 900_000);
+
+    /** Runs a script that waits for pods, while the node starts and removes them. */
+    async function runWithNode(script: string): Promise<void> {
+      let hasEnded = false;
+      await Promise.all([
+        server.run(script, checkout).finally(() => (hasEnded = true)),
+        until('the script has ended', () => node.advance(dnsSeconds).then(() => hasEnded), 240_000),
+      ]);
+    }
+
     function changeTemplate(name: string): Promise<unknown> {
       const template = { metadata: { annotations: { release: randomUUID() } } };
       return server.call('PATCH', `/apis/apps/v1/namespaces/${server.namespace}/statefulsets/${name}`, {
@@ -210,3 +252,9 @@ if (!isPossible)
     return lists.flatMap(({ stdout }) => (JSON.parse(stdout) as { items: KubernetesObject[] }).items);
   }
 });
+
+async function placeOrder(baseUrl: string, key: string): Promise<unknown> {
+  const transport = new UndiciTransport({ baseUrl, receiver: 'store', connections: 1 });
+  const shop = new StallTolerantClient(transport, { sessionId: 'kubernetes' });
+  return shop.placeOrder({ name: 'tux', quantity: 1, key, deadlineMs: 20_000 }).finally(() => transport.close());
+}

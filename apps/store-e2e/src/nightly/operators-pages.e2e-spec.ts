@@ -22,6 +22,7 @@ if (!hasPostgres || !hasEtcd)
   let folder: string;
   let servers: readonly TestServer[] = [];
   let store: (RunningLab & { readonly dataDir: string }) | undefined;
+  let isImported = false;
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'toystore-operations-'));
@@ -41,18 +42,19 @@ if (!hasPostgres || !hasEtcd)
       .replaceAll(/\$\(date \+%F\)|DATE/g, 'today')
       .replaceAll(/postgres:\/\/\S+/g, postgres)
       .replaceAll(/etcd:\/\/\S+/g, etcd)
-      .replaceAll(/(?<=[ "])(?:\/backup|\/srv|shop\.toystore|data\/given-up)/g, (path) => join(folder, path))
+      .replaceAll(/(?<=[ "])(?:\/backup|shop\.toystore|data\/given-up)/g, (path) => join(folder, path))
       .replaceAll('data/var', store?.dataDir ?? '');
   }
 
   /**
-   * Runs a documented `npm start` after stopping the previous store, as a reader would. Without options it reuses the
-   * data directory. With options it starts a different store.
+   * Runs a documented `npm start` after stopping the previous store, as a reader would. It reuses the data directory
+   * if it has no options or follows an import. Otherwise, it starts a different store.
    */
   async function start(options: readonly string[]): Promise<void> {
     await store?.end('SIGINT');
     const given = options.indexOf('--data-dir');
-    const isSame = options.length === 0 && store !== undefined;
+    const isSame = (options.length === 0 || isImported) && store !== undefined;
+    isImported = false;
     const dataDir =
       (given >= 0 ? options[given + 1] : isSame ? store?.dataDir : undefined) ??
       (await mkdtemp(join(folder, 'store-')));
@@ -66,7 +68,8 @@ if (!hasPostgres || !hasEtcd)
       await start(options?.split(' ') ?? []);
       return '';
     }
-    const place = / --data-dir /.test(line) || / import /.test(line) ? '' : ` --data-dir ${store?.dataDir}`;
+    isImported = / import .* --replace/.test(line);
+    const place = / --data-dir /.test(line) ? '' : ` --data-dir ${store?.dataDir}`;
     const command = line
       .replace('http://127.0.0.1:8080', store?.url ?? '')
       .replace(/^npm run lab -- (.+)$/, `npm run --silent lab -- $1${place}`);
@@ -85,7 +88,11 @@ if (!hasPostgres || !hasEtcd)
 
   it.each([
     ['store/README.md', ['kill-the-leader', 'verify-the-orders']],
-    ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines', 'backup', 'move', 'restore']],
+    ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines']],
+    [
+      'store/backup.md',
+      ['backup', 'move', 'export-stopped', 'restore', 'move', 'engine-restore', 'engine-backup', 'move', 'restore'],
+    ],
     ['store/catalog.md', ['corrections']],
     ['upgrading.md', ['upgrade', 'rollback']],
   ])(

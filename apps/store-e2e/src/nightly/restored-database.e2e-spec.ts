@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { namedBlock } from '../named-block.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 
 const run = promisify(execFile);
@@ -40,11 +41,15 @@ const run = promisify(execFile);
 
   it('sells and caches the restored stock at a frontend that runs throughout pg_restore', async () => {
     const { store, dataDir } = running;
-    const dump = join(dataDir, 'dump');
+    const follow = (block: string): Promise<unknown> =>
+      run('sh', ['-c', namedBlock('store/backup.md', block)], {
+        cwd: dataDir,
+        env: { ...process.env, ENGINE: server.url },
+      });
     const members = (await store.status()).services.filter(({ kind }) => kind !== 'frontend');
     const stopMembers = (): Promise<unknown> => Promise.all(members.map(({ name }) => store.kill(name)));
     const startMembers = (): void => members.forEach(({ name }) => store.start(name));
-    await run('pg_dump', ['--format=custom', '-f', dump, server.url]);
+    await follow('pg-dump');
     for (const key of ['first', 'second']) {
       await stopMembers();
       startMembers();
@@ -53,7 +58,7 @@ const run = promisify(execFile);
     expect(await cachedStock()).toBe(98);
 
     await stopMembers();
-    await run('pg_restore', ['--clean', '-d', server.url, dump]);
+    await follow('pg-restore');
     startMembers();
     await sell('restored');
 

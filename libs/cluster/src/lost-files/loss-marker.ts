@@ -8,7 +8,7 @@ const markerName = 'log-was-lost';
 
 const explanation =
   'Log files in this folder were deleted, moved or replaced while the store was running, so a start could lose orders. ' +
-  'Import an export into a new folder (docs/store/deploy.md#restore). ' +
+  'Import an export into a new folder (docs/store/backup.md). ' +
   'If the other members of the group have their files, rebuild only this member (docs/store/runbook.md#rebuild-a-member).';
 
 /** Creates the marker, and the folder if necessary. */

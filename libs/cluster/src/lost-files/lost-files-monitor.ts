@@ -13,7 +13,7 @@ const intervalMs = 500;
 const checksUntilSettled = 8;
 
 const advice =
-  'the files of its log were deleted, moved or replaced. If the store no longer accepts orders, stop no process, because the data may exist only in memory: export the store now, and import the file into a new folder (docs/store/deploy.md#restore). Otherwise, rebuild this member (docs/store/runbook.md#rebuild-a-member)';
+  'the files of its log were deleted, moved or replaced. If the store no longer accepts orders, stop no process, because the data may exist only in memory: export the store now, and import the file into a new folder (docs/store/backup.md). Otherwise, rebuild this member (docs/store/runbook.md#rebuild-a-member)';
 
 /**
  * Reports in readiness and in the log that this member's log files have disappeared. Unless its group continues without

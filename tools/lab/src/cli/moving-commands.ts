@@ -122,7 +122,7 @@ function suggestOffline(error: unknown): never {
   if (!(error instanceof LabError) || !['no-leader', 'no-store'].includes(error.code)) throw error;
   throw error.reworded(
     (message) =>
-      `${message}\nTo export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/deploy.md#restore). A store on PostgreSQL or etcd must be running, and status shows why it is not.`,
+      `${message}\nTo export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/backup.md). A store on PostgreSQL or etcd must be running, and status shows why it is not.`,
   );
 }
 
@@ -228,7 +228,7 @@ function restockLines({ isRestocking, restockLevel, restockIntervalMs }: Exporte
 
 /** Order numbers start at 0 and have no gaps, so the count of orders is the next number. */
 function reissueWarning(orders: number): string {
-  return `The next order gets number ${orders}. If the old store accepted orders after the export, they are lost and their numbers are issued again. A retry with one of their idempotency keys places a new order (docs/store/deploy.md#restore).`;
+  return `The next order gets number ${orders}. If the old store accepted orders after the export, they are lost and their numbers are issued again. A retry with one of their idempotency keys places a new order (docs/store/backup.md#account-for-lost-orders).`;
 }
 
 function engineHint(engine: string): string {

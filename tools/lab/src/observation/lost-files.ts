@@ -37,7 +37,7 @@ export function lostFilesLines(services: readonly ServiceStatus[]): readonly str
   return [
     `DATA FILES ARE MISSING: the log files of ${names} were deleted, moved or replaced.`,
     withLostFiles(blockingMembers(services)).length > 0
-      ? `Do not stop the store, because its data may exist only in memory. Save it now${flag}: npm run lab -- export FILE\nThen import that file into a new folder (docs/store/deploy.md#restore).`
+      ? `Do not stop the store, because its data may exist only in memory. Save it now${flag}: npm run lab -- export FILE\nThen import that file into a new folder (docs/store/backup.md).`
       : 'The other members have all data. Follow docs/store/runbook.md#rebuild-a-member.',
   ];
 }

@@ -55,7 +55,7 @@ function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {
   const emptyCount = members.filter(({ role, lastLogIndex }) => role === 'learner' && lastLogIndex === 0).length;
   if (2 * emptyCount > members.length)
     return {
-      ordersRefused: `no ${name} can be elected, because ${emptyCount} of ${members.length} have no data. Keep all data folders, and restore the store (docs/store/deploy.md#restore)`,
+      ordersRefused: `no ${name} can be elected, because ${emptyCount} of ${members.length} have no data. Keep all data folders, and restore the store (docs/store/backup.md)`,
     };
   const respondingCount = members.filter(({ term }) => term !== null).length;
   return {

@@ -1,0 +1,31 @@
+#!/bin/sh
+# Replaces the data of one stopped member with the export on standard input. It runs in a container that has the
+# member's volume and settings, and its argument is the member's name, such as order-1. See backup.md.
+# If it is interrupted, run it again before you start the member.
+set -eu
+if [ -n "${ENGINE:-}" ]; then
+  echo 'This store is on PostgreSQL or etcd. Nothing was changed. See docs/store/backup.md#postgresql-or-etcd.' >&2
+  exit 1
+fi
+kind=${1%-*}
+work=$DATA_DIR/restore
+mkdir -p "$work"
+rm -rf "$work/order" "$work/catalog" "$work/shop.toystore"
+cat > "$work/new.toystore"
+
+# The import expects a subfolder for each member. Through this link, it checks that the member has stopped, and reports
+# the orders that the file lacks.
+trap 'rm -rf "$work/order" "$work/catalog" "$work/new.toystore"' EXIT
+ln -s "$DATA_DIR" "$work/$kind"
+printf 'CURRENCY=%s\nRESTOCK=%s\n' "${CURRENCY:-USD}" "${RESTOCK:-on}" |
+  NODE_OPTIONS='' node tools/lab/dist/main.js import "$work/new.toystore" --replace --env /dev/stdin --data-dir "$work"
+
+# The import has moved only the link into the newest archive, so put the old files in its place.
+for archive in "$work"/replaced-*/"$kind"; do
+  if [ -L "$archive" ]; then rm "$archive" && old=$archive; fi
+done
+mkdir "$old"
+find "$DATA_DIR" -mindepth 1 -maxdepth 1 ! -name restore ! -name lost+found -exec mv -t "$old" {} +
+mv "$work/$kind"/* "$DATA_DIR"
+mv "$work/new.toystore" "$work/shop.toystore"
+echo "$1 is restored."
