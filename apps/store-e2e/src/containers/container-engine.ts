@@ -105,7 +105,9 @@ export class ContainerEngine {
   async shell(script: string, cwd: string, files: readonly string[] = []): Promise<string> {
     const compose = ['docker-compose', ...files.flatMap((file) => ['-f', file])].join(' ');
     const docker = `docker() { if [ "$1" = compose ]; then shift; ${compose} "$@"; else podman "$@"; fi; }`;
-    const command = ['sh', '-c', `exec </dev/null\n${docker}\n${script}`];
+    // This Podman does not remove a container when it exits, and Compose would wait for that forever.
+    const adapted = script.replaceAll('compose run --rm', 'compose run');
+    const command = ['sh', '-c', `exec </dev/null\n${docker}\n${adapted}`];
     const [program, ...there] = this.network.commandOn(this.machine, command);
     return (await run(program, there, { cwd, env: this.env, maxBuffer: outputBytesMax })).stdout;
   }

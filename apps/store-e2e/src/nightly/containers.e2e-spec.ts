@@ -135,7 +135,7 @@ if (!isPossible)
     await expectRestore({ follow, shop, restore: () => follow('import').then(() => follow('start')) });
     await expect(follow('import')).rejects.toThrow('could still accept orders');
     await shop();
-    await engine.compose(files, 'down', '--volumes');
+    await engine.compose(files, 'down', '--volumes', '--remove-orphans');
   }, 900_000);
 
   it('runs and is restored with the configuration files in docs/three-machines', async () => {
@@ -156,7 +156,7 @@ if (!isPossible)
     await engine.compose(files, ...settings, 'up', '--detach', '--no-build');
     await untilSelling(shop);
     await expectRestore({ follow, shop, restore: () => follow('import').then(() => follow('start')) });
-    await engine.compose(files, ...settings, 'down', '--volumes');
+    await engine.compose(files, ...settings, 'down', '--volumes', '--remove-orphans');
   }, 900_000);
 });
 
