@@ -105,9 +105,11 @@ export class ContainerEngine {
   async shell(script: string, cwd: string, files: readonly string[] = []): Promise<string> {
     const compose = ['docker-compose', ...files.flatMap((file) => ['-f', file])].join(' ');
     const docker = `docker() { if [ "$1" = compose ]; then shift; ${compose} "$@"; else podman "$@"; fi; }`;
-    // This Podman does not remove a container when it exits, and Compose would wait for that forever.
+    // This Podman neither cleans up nor removes a container when it exits, and `compose run` would wait for both.
     const adapted = script.replaceAll('compose run --rm', 'compose run');
-    const command = ['sh', '-c', `exec </dev/null\n${docker}\n${adapted}`];
+    const cleanup = 'while sleep 2 && kill -0 $$; do podman ps --all; podman container cleanup --all; done';
+    const background = adapted === script ? '' : `(${cleanup}) >/dev/null 2>&1 &`;
+    const command = ['sh', '-c', `exec </dev/null\n${background}\n${docker}\n${adapted}`];
     const [program, ...there] = this.network.commandOn(this.machine, command);
     return (await run(program, there, { cwd, env: this.env, maxBuffer: outputBytesMax })).stdout;
   }
