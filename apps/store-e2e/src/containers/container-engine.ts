@@ -109,7 +109,7 @@ export class ContainerEngine {
     const adapted = script.replaceAll('compose run --rm', 'compose run');
     const cleanup = 'while sleep 2 && kill -0 $$; do podman ps --all; podman container cleanup --all; done';
     const background = adapted === script ? '' : `(${cleanup}) >/dev/null 2>&1 &`;
-    const command = ['sh', '-c', `exec </dev/null\n${background}\n${docker}\n${adapted}`];
+    const command = ['sh', '-c', `exec </dev/null\n${background}\n${docker}\n${withMountedInput(adapted)}`];
     const [program, ...there] = this.network.commandOn(this.machine, command);
     return (await run(program, there, { cwd, env: this.env, maxBuffer: outputBytesMax })).stdout;
   }
@@ -120,4 +120,12 @@ export class ContainerEngine {
     if (this.service.exitCode === null && this.service.signalCode === null) await once(this.service, 'exit');
     await rm(this.folder, { recursive: true, force: true });
   }
+}
+
+/** Lets `compose run … -c SCRIPT < FILE` read a mounted file, because Podman's API sometimes loses standard input. */
+function withMountedInput(script: string): string {
+  return script.replace(
+    /compose run (.*? -c ['"])([^]*?) < (\S+)/,
+    'compose run --volume $3:/input $1exec </input; $2',
+  );
 }
