@@ -29,9 +29,9 @@ printTime(totalSeconds, 'from start to end\n');
 for (const { path } of files.filter(({ hasFailed }) => hasFailed)) console.log(`Failed: ${path}`);
 if (missing.length > 0) console.log(`Not run: ${missing.join(', ')}`);
 
-// A part that runs mutants reports no tests, and counts as one check.
-const mutantRuns = parts
-  .filter(({ name, hasPassed }) => name.endsWith('-mutants') && hasPassed)
+// These parts report no tests, so each counts as one check.
+const otherChecks = parts
+  .filter(({ name, hasPassed }) => /^docs$|-mutants$/.test(name) && hasPassed)
   .map(() => ({ passed: 1, failed: 0, skipped: 0, unmetRequirements: [] }));
 const hasPassed = missing.length === 0 && parts.every((part) => part.hasPassed);
-printCount([...counts, ...mutantRuns], { hasPassed, allowsSkips: false });
+printCount([...counts, ...otherChecks], { hasPassed, allowsSkips: false });
