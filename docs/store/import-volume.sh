@@ -20,12 +20,17 @@ ln -s "$DATA_DIR" "$work/$kind"
 printf 'CURRENCY=%s\nRESTOCK=%s\n' "${CURRENCY:-USD}" "${RESTOCK:-on}" |
   NODE_OPTIONS='' node tools/lab/dist/main.js import "$work/new.toystore" --replace --env /dev/stdin --data-dir "$work"
 
-# The import has moved only the link into the newest archive, so put the old files in its place.
+# The import has moved only the link into the newest archive, so put the old files in its place. They are copied, so
+# that an interruption leaves one complete set.
 for archive in "$work"/replaced-*/"$kind"; do
   if [ -L "$archive" ]; then rm "$archive" && old=$archive; fi
 done
 mkdir "$old"
-find "$DATA_DIR" -mindepth 1 -maxdepth 1 ! -name restore ! -name lost+found -exec mv -t "$old" {} +
+for_old_files() { find "$DATA_DIR" -mindepth 1 -maxdepth 1 ! -name restore ! -name lost+found -exec "$@" {} +; }
+for_old_files cp -R -t "$old"
+sync -f "$DATA_DIR"
+for_old_files rm -rf
 mv "$work/$kind"/* "$DATA_DIR"
 mv "$work/new.toystore" "$work/shop.toystore"
+sync -f "$DATA_DIR"
 echo "$1 is restored."
