@@ -10,9 +10,8 @@ export class OrderForm {
   readonly element: HTMLFormElement;
   private readonly quantity: HTMLInputElement;
   private readonly buy: HTMLButtonElement;
-  // During a rolling upgrade, the markup may come from the previous release, which lacks these elements.
-  private readonly addNote: HTMLButtonElement | null;
-  private readonly noteField: HTMLElement | null;
+  private readonly addNote: HTMLButtonElement;
+  private readonly noteField: HTMLElement;
 
   constructor(
     template: HTMLTemplateElement,
@@ -35,10 +34,10 @@ export class OrderForm {
     part('.note-hint').id = hintId;
     const note = part<HTMLTextAreaElement>('.note');
     note.setAttribute('aria-describedby', hintId);
-    this.noteField = fragment.querySelector('.note-field');
-    this.addNote = fragment.querySelector('.add-note');
-    this.addNote?.setAttribute('aria-label', `Add a note for ${name}`);
-    this.addNote?.addEventListener('click', () => {
+    this.noteField = part('.note-field');
+    this.addNote = part('.add-note');
+    this.addNote.setAttribute('aria-label', `Add a note for ${name}`);
+    this.addNote.addEventListener('click', () => {
       this.showNote('field');
       note.focus();
     });
@@ -74,9 +73,9 @@ export class OrderForm {
 
   reset(): void {
     this.element.reset();
-    const hadFocus = this.noteField?.contains(document.activeElement);
+    const hadFocus = this.noteField.contains(document.activeElement);
     this.showNote('button');
-    if (hadFocus) this.addNote?.focus();
+    if (hadFocus) this.addNote.focus();
   }
 
   show({
@@ -103,8 +102,8 @@ export class OrderForm {
 
   /** Only `reset` hides the field for the order's note again, so the form never sends text that is hidden. */
   private showNote(shown: 'button' | 'field'): void {
-    this.addNote?.toggleAttribute('hidden', shown !== 'button');
-    this.noteField?.toggleAttribute('hidden', shown !== 'field');
+    this.addNote.toggleAttribute('hidden', shown !== 'button');
+    this.noteField.toggleAttribute('hidden', shown !== 'field');
   }
 
   /** Returns the entered quantity. If it is invalid, marks and focuses the field and returns undefined. */
