@@ -53,7 +53,7 @@ export const barrierScenarios: readonly Scenario[] = [
       await cache.wrap('toys/1', () => bed.read(price));
       deepStrictEqual([cache.explain('toys/1').held, cache.get('toys/1')], ['value', undefined]);
     },
-    bugs: [['serving/coherent-cache.service.js', 'this.runtime.mode.needsConfirmation(entry)', 'false']],
+    bugs: [['serving/direct-read.js', '|| mode.needsConfirmation(entry)', '']],
   },
   {
     title: 'a transaction commits after one with a higher id',
