@@ -101,7 +101,7 @@ if (!hasPostgres || !hasEtcd)
       const lines = names.flatMap((name) => linesOf(page, name));
       const outputs: string[] = [];
 
-      await start([]);
+      await start(['--data-dir', await mkdtemp(join(folder, 'store-'))]);
       for (const line of lines) outputs.push(await paste(adaptCommand(line)));
 
       expect(outputs.join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
