@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -61,7 +60,8 @@ async function busyStore(catalogs = 1) {
   return { folder, dataDir, store, shoppers, lab, reported };
 }
 
-const remove = (path: string): void => rmSync(path, { recursive: true, maxRetries: 10 });
+/** A member may write its loss marker during the deletion. `rm` then leaves that folder, but deletes everything else. */
+const remove = (path: string): void => void spawnSync('rm', ['-rf', path]);
 
 async function orderStatus({ url }: LocalStore): Promise<number> {
   return (await fetch(`${url}/orders`, { method: 'POST', body: '{"name":"lego","quantity":1}' })).status;
