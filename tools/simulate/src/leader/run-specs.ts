@@ -60,7 +60,7 @@ export async function runMutantSpecs(mutant: Mutant): Promise<Catch | undefined>
   const transform = Object.entries(preset.transform).map(([pattern, [, options]]) => [pattern, [hook, options]]);
   const flags = [
     `--transform=${JSON.stringify(Object.fromEntries(transform))}`,
-    `--env=${inWorkspace('tools/simulate/jest-environment.cjs')}`,
+    `--env=${inWorkspace('tools/workspace/jest/first-failure-environment.js')}`,
     `--testNamePattern=${titles.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&') || '.'}`,
   ];
   const { failed } = await runSpecs(files, flags, plant(mutant));

@@ -1,6 +1,6 @@
-const Environment = require('../workspace/jest/environment.js');
+const Environment = require('./environment.js');
 
-/** Skips the rest of a file once a test has caught the mutant. The other tests would often fail only by timing out. */
+/** Skips the rest of a file once a test has caught a mutant. The other tests would often fail only by timing out. */
 module.exports = class extends Environment {
   hasFailed = false;
 
