@@ -13,10 +13,11 @@ const blocks = pages.flatMap((page) =>
     .map((text) => ({ page, text, start: text.split('\n', 1)[0] })),
 );
 
-/** Files that a reader has, and that the manual's wildcards match. In zsh, a wildcard without a match is an error. */
+/** Files that a reader has, and that the manual reads or matches. In zsh, a wildcard without a match is an error. */
 const readersFiles = [
   'data/var/order-1/service.log',
   'docs/three-machines/store.env',
+  'shop.toystore',
   'shoppers/client-1.csv',
   '../submissions/a/raft.ts',
 ];
