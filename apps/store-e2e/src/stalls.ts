@@ -11,7 +11,8 @@ const settleMs = 2_000;
 
 let checkedAtMs = performance.now();
 let endedAtMs = -Infinity;
-const timer = setInterval(check, checkEveryMs);
+// Jest runs no `afterAll` if a filter skips every test of a file.
+const timer = setInterval(check, checkEveryMs).unref();
 afterAll(() => clearInterval(timer));
 
 /**
