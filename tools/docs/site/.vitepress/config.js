@@ -4,7 +4,7 @@ import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
 
 // VitePress would treat links to these configuration files as links to pages.
-process.env.VITE_EXTRA_EXTENSIONS = 'env,service';
+process.env.VITE_EXTRA_EXTENSIONS = 'env,service,sh';
 
 const dist = join(import.meta.dirname, '../dist');
 
