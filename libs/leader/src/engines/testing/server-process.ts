@@ -70,7 +70,7 @@ export async function startPostgres(setup?: PostgresSetup): Promise<TestServer> 
 
 /**
  * Returns a data directory to copy, which is several times faster than `initdb`. Its name identifies this process,
- * because Jest loads this module anew for each test file.
+ * because Jest reloads this module for each test file.
  */
 function emptyCluster(): string {
   const folder = join(tmpdir(), `postgres-template-${process.pid}-${performance.timeOrigin}`);
