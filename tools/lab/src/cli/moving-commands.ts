@@ -120,9 +120,10 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
 
 function suggestOffline(error: unknown): never {
   if (!(error instanceof LabError) || !['no-leader', 'no-store'].includes(error.code)) throw error;
+  const outcome = error.code === 'no-leader' ? 'Nothing was exported, and the store was not stopped. ' : '';
   throw error.reworded(
     (message) =>
-      `${message}\nTo export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/backup.md). A store on PostgreSQL or etcd must be running, and status shows why it is not.`,
+      `${message}\n${outcome}To export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/backup.md). A store on PostgreSQL or etcd can be exported only while it runs and its server accepts writes.`,
   );
 }
 

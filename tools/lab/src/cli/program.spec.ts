@@ -19,7 +19,7 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
   const program = labProgram({
     send: (dataDir, command) => {
       sent.push({ dataDir, command });
-      return Promise.resolve(result);
+      return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
     },
     sendToMembers: (dataDir, command) => {
       sent.push({ dataDir, command });
@@ -79,7 +79,15 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
   it('suggests --offline if a store has no leader to export from', async () => {
     const failure = new LabError('no-leader', 'No reachable order replica is the leader.');
 
-    await expect(run(['export', '/a', '--env', '/e'], failure)).rejects.toThrow(/is the leader\.\n.*use --offline/);
+    await expect(run(['export', '/a', '--env', '/e'], failure)).rejects.toThrow(
+      /is the leader\.\nNothing was exported.*use --offline/,
+    );
+  });
+
+  it('claims no outcome for an export whose lab stopped responding', async () => {
+    const failure = new LabError('no-store', 'The lab does not respond.', { definite: false });
+
+    await expect(run(['export', '/a', '--down'], failure)).rejects.toThrow(/does not respond\.\nTo export/);
   });
 
   it('reports the last order, each adjustment and what may be missing after an offline export', async () => {

@@ -123,10 +123,14 @@ describe('LocalStore, which controls the processes of a local toy store cluster'
     expect(await killing).toMatchObject({ name: 'order-2' });
   });
 
-  it('fails to kill the leader when no leader is elected in time', async () => {
+  it('fails when no leader is elected in time, and suggests a name only if the command takes one', async () => {
     roles['order-3'] = 'candidate';
+    const failure = (advice: string) => ({ code: 'no-leader', message: expect.stringContaining(`3 s. ${advice}`) });
 
-    await expect(store.kill('leader')).rejects.toMatchObject({ code: 'no-leader' });
+    await Promise.all([
+      expect(store.kill('leader')).rejects.toMatchObject(failure('Name a process')),
+      expect(store.export(join(folder, 'shop.toystore'))).rejects.toMatchObject(failure('Find the cause')),
+    ]);
   });
 
   it('reports the log position of an unreplicated catalog, but no Raft role', async () => {

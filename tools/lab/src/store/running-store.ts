@@ -123,7 +123,7 @@ export abstract class RunningStore {
         services: async () => (await this.status()).services,
         peer: (name) => this.peers.peer(name),
         leader: async (kind) =>
-          this.peers.peer(await (kind === 'order' ? this.resolve('leader') : this.leadingCatalog())),
+          this.peers.peer(await (kind === 'order' ? this.leaderFor('leader') : this.leadingCatalog())),
         currency,
       },
       file,
@@ -132,6 +132,10 @@ export abstract class RunningStore {
 
   protected async resolve(name: string): Promise<string> {
     if (name !== 'leader' && name !== 'catalog-leader') return name;
+    return this.leaderFor(name, 'Name a process instead, or check the store');
+  }
+
+  private async leaderFor(name: 'leader' | 'catalog-leader', advice = 'Find the cause'): Promise<string> {
     const deadline = performance.now() + leaderWaitMs;
     for (;;) {
       const status = await this.status();
@@ -140,7 +144,7 @@ export abstract class RunningStore {
       if (performance.now() >= deadline)
         throw new LabError(
           'no-leader',
-          `No ${name === 'leader' ? 'order replica' : 'catalog'} became the leader within ${leaderWaitMs / 1000} s. Name a process instead, or check the store: npm run lab -- status`,
+          `No ${name === 'leader' ? 'order replica' : 'catalog'} became the leader within ${leaderWaitMs / 1000} s. ${advice}: npm run lab -- status`,
         );
       await new Promise((resolve) => setTimeout(resolve, leaderPollMs));
     }
@@ -152,7 +156,7 @@ export abstract class RunningStore {
    */
   private async leadingCatalog(): Promise<string> {
     const [sole, ...others] = this.catalogs;
-    return sole !== undefined && others.length === 0 ? sole.name : this.resolve('catalog-leader');
+    return sole !== undefined && others.length === 0 ? sole.name : this.leaderFor('catalog-leader');
   }
 
   protected get catalogs(): readonly SupervisedService[] {
