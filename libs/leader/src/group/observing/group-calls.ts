@@ -29,7 +29,7 @@ export class GroupCalls extends HttpMemberCalls {
   ) {
     const introduction = (): string | undefined =>
       this.groupId && encodeIntroduction({ groupId: this.groupId, isSettled: true, url: undefined });
-    super(name, auth, introduction, undefined, undefined, responseBytesMax);
+    super(name, auth, introduction, undefined, undefined, { responseBytesMax });
   }
 
   /** Resolves to true if any HTTP server responds at the member's URL. Never rejects. */

@@ -25,20 +25,25 @@ export function betterConnected(
   { reports, memberCount, busyMs }: PlacementView,
   only?: 'inbound' | 'outbound',
 ): readonly Measurements[] {
+  const reportOf = (member: string): Measurements | undefined => reports.find((report) => report.id === member);
   const callMs = (from: string, to: string): number | undefined =>
-    reports.find((report) => report.id === from)?.peers.find((peer) => peer.id === to)?.callMs;
+    reportOf(from)?.peers.find((peer) => peer.id === to)?.callMs;
   const delayOf = (witness: string): number => {
     const delays = { inbound: callMs(witness, id) ?? 0, outbound: callMs(id, witness) ?? 0 };
     return (only === undefined ? Math.max(delays.inbound, delays.outbound) : delays[only]) - busyMs;
   };
-  const witnesses = reports.filter((report) => delayOf(report.id) >= slowCallMs);
+  // The fault may keep a member's report from arriving. That member is judged by the calls that the others make to it.
+  const unreported = reportOf(id)?.peers.filter((peer) => reportOf(peer.id) === undefined) ?? [];
+  const witnesses = [...reports, ...unreported].filter((member) => delayOf(member.id) >= slowCallMs);
   const prefers = (witness: string, successor: string): boolean =>
     witness === successor ||
-    [callMs(witness, successor), callMs(successor, witness)].every(
+    [reportOf(witness) ? callMs(witness, successor) : 0, callMs(successor, witness)].every(
       (ms = Infinity) => advantage * ms <= delayOf(witness),
     );
-  return witnesses.filter(
-    (successor) => witnesses.filter((witness) => prefers(witness.id, successor.id)).length > memberCount / 2,
+  return reports.filter(
+    (successor) =>
+      witnesses.includes(successor) &&
+      witnesses.filter((witness) => prefers(witness.id, successor.id)).length > memberCount / 2,
   );
 }
 

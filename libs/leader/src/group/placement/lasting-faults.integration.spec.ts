@@ -39,6 +39,16 @@ const m1 = (...ends: string[]): boolean => ends.includes('m1');
 const m2 = (...ends: string[]): boolean => ends.includes('m2');
 const cannotBeCalled = (id: string): Fault => slowCalls((_, to) => to === id, Infinity);
 const oneCutLink = slowCalls((...ends) => m1(...ends) && m2(...ends), Infinity);
+/** Only `m2` has any contact with `m1`. Its calls to `m1` take `inboundMs`, and the calls to it take 2 s. */
+const oneSlowLinkLeft =
+  (inboundMs: number, othersMs = 0): Fault =>
+  (group) => {
+    group.callMs = (from, to) => {
+      if (!m1(from, to)) return othersMs;
+      if (!m2(from, to)) return Infinity;
+      return m1(to) ? inboundMs : 2000;
+    };
+  };
 const slowCommits = slowServer((_, call) => call === 'commit', 1500, 15_000);
 
 async function withFault(shape: GroupShape, fault: Fault): Promise<PlacedGroup> {
@@ -69,6 +79,8 @@ describe('a leader is replaced within 20 s, and does not return,', () => {
     ['if it cannot call', slowCalls((from) => from === 'm1', Infinity), majorities],
     ['if it has no contact in either direction', slowCalls(m1, Infinity), threes],
     ['if its links suddenly take 2 s', slowCalls(m1, 2000), threes],
+    ['if its only remaining link is slow', oneSlowLinkLeft(2000), [...threes, ...shapes('listed', 5)]],
+    ['if its only remaining link is slow and one-way', oneSlowLinkLeft(Infinity), threes],
     ['if its links gradually take 2 s', slowCalls(m1, 2000, 15_000), [...threes, ...shapes('unlisted', 5)]],
     ['if its links gradually take 800 ms', slowCalls(m1, 800, 5000), threes],
     ['if its server suddenly takes 2 s', slowServer(m1, 2000), onServer],
@@ -118,6 +130,7 @@ describe('a leader stays', () => {
     ['if only commits are slow', slowCommits, onServer],
     ['if its links take 400 ms', slowCalls(m1, 400), threes],
     ['if one link is cut', oneCutLink, [...threes, ...shapes('unlisted', 2, 3)]],
+    ['if no member reaches the one that it has lost', oneSlowLinkLeft(2000, Infinity), shapes('listed', 3)],
     ['if a minority cannot call it', slowCalls((from, to) => m1(to) && from <= 'm3', Infinity), shapes('Raft', 5)],
     ['if a follower has no contact', slowCalls(m2, Infinity), [...threes, ...shapes('listed', 2)]],
     ['if only a follower has a slow server', slowServer(m2, 2000), shapes('listed', 3)],

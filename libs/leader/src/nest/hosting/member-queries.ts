@@ -32,7 +32,9 @@ export class MemberQueries {
   ) {
     const introduction = (): string | undefined => this.peerIdentities()?.header;
     this.calls = new HttpMemberCalls(group, auth, introduction, rejections);
-    this.partCalls = new HttpMemberCalls(group, auth, introduction, undefined, undefined, partResponseBytesMax);
+    this.partCalls = new HttpMemberCalls(group, auth, introduction, undefined, undefined, {
+      responseBytesMax: partResponseBytesMax,
+    });
   }
 
   /** Queries whether a member has a log, and its current term. Rejects if there is no usable response. */

@@ -1,6 +1,5 @@
 import type { PlacementPorts } from '../../group/placement/placement-monitor.js';
 import { MeasurementCalls } from '../../wire/calls/measurement-calls.js';
-import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { configOf, type GroupDeclaration } from './group-declaration.js';
 
@@ -18,8 +17,7 @@ export function placementPorts(
   if (declared.needsCalls !== true || auth === 'none' || ports.clock !== undefined || isSingleProcess) return undefined;
   return {
     voters,
-    connect: (peer) =>
-      new MeasurementCalls(name, peer, () => new HttpMemberCalls(name, auth, () => identities?.header)),
+    connect: (peer) => new MeasurementCalls(peer, { group: name, auth, introduction: () => identities?.header }),
     cpuMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;

@@ -1,5 +1,6 @@
+import type { CallAuthenticator } from '../signing/call-authenticator.js';
 import { wrongReceiverStatuses } from '../transport/member-rejections.js';
-import type { HttpMemberCalls } from './member-calls.js';
+import { HttpMemberCalls } from './member-calls.js';
 import {
   exchangeTimeoutMs,
   isMeasurements,
@@ -12,7 +13,18 @@ import {
 const callsPerConnection = 2;
 /** A slower link keeps its connection, because the handshake would double the measured time. */
 const quickMs = 100;
+/**
+ * The request must arrive even if the handshake leaves no time for the response, or a member behind a slow link would
+ * hear from no other. undici's timers can be 500 ms late.
+ */
+const connectTimeoutMs = exchangeTimeoutMs - 500;
 const silentCodes: ReadonlySet<unknown> = new Set(['UND_ERR_CONNECT_TIMEOUT', 'EHOSTUNREACH', 'ENETUNREACH']);
+
+interface Caller {
+  readonly group: string;
+  readonly auth: CallAuthenticator | 'none';
+  readonly introduction: () => string | undefined;
+}
 
 /** Exchanges measurements with one member, on a connection of its own. */
 export class MeasurementCalls {
@@ -20,9 +32,8 @@ export class MeasurementCalls {
   private callCount = 0;
 
   constructor(
-    private readonly group: string,
     private readonly peer: PeerAddress,
-    private readonly connect: () => HttpMemberCalls,
+    private readonly caller: Caller,
   ) {}
 
   /** Never rejects. */
@@ -41,8 +52,9 @@ export class MeasurementCalls {
   }
 
   private async send(own: Measurements): Promise<MeasurementsReply> {
-    const route = `/leader/measurements?group=${this.group}`;
-    this.calls ??= this.connect();
+    const { group, auth, introduction } = this.caller;
+    const route = `/leader/measurements?group=${group}`;
+    this.calls ??= new HttpMemberCalls(group, auth, introduction, undefined, undefined, { connectTimeoutMs });
     try {
       const { status, json } = await this.calls.call(
         { ...this.peer, priority: 0 },

@@ -54,6 +54,7 @@ const connectionsPerMember = 8;
  */
 const poolsMax = 64;
 const responseBytesMaxDefault = 64 * 1024;
+const connectTimeoutMsDefault = 1000;
 
 /** Sends `GET /leader/status`, `POST /leader/nominations` and `POST /leader/hints` over keep-alive connections. */
 export class HttpMemberCalls implements MemberCalls {
@@ -73,7 +74,7 @@ export class HttpMemberCalls implements MemberCalls {
     private readonly introduction: () => string | undefined = () => undefined,
     private readonly rejections?: MemberRejections,
     private readonly disconnected?: () => void,
-    private readonly responseBytesMax = responseBytesMaxDefault,
+    private readonly limits: { readonly responseBytesMax?: number; readonly connectTimeoutMs?: number } = {},
   ) {}
 
   async status(member: MemberOptions, timeoutMs: number): Promise<MemberReply> {
@@ -211,10 +212,10 @@ export class HttpMemberCalls implements MemberCalls {
       new Pool(splitMemberUrl(member.url).origin, {
         connections: connectionsPerMember,
         pipelining: 1,
-        connectTimeout: 1000,
+        connectTimeout: this.limits.connectTimeoutMs ?? connectTimeoutMsDefault,
         connect: { lookup: lookUpHost, keepAliveInitialDelay: keepAliveDelayMs },
         keepAliveTimeout: 60_000,
-        maxResponseSize: this.responseBytesMax,
+        maxResponseSize: this.limits.responseBytesMax ?? responseBytesMaxDefault,
       });
     if (existing === undefined && this.disconnected !== undefined) pool.on('disconnect', this.disconnected);
     // Reinsert the pool, so that the map's first entry is always the least recently used.

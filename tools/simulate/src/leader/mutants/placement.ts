@@ -40,6 +40,20 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     edits: [['group/placement/better-placed.ts', '> memberCount / 2', '> 0']],
   },
   {
+    name: 'unreported-member-ignored',
+    description: 'A leader that hears from only one member, over a slow link, keeps leading.',
+    rule: 'A member whose report does not arrive counts if the successor reaches it.',
+    where: `${spec} › if its only remaining link is slow`,
+    edits: [['group/placement/better-placed.ts', '[...reports, ...unreported]', 'reports']],
+  },
+  {
+    name: 'slow-handshake-blocks-reports',
+    description: 'A leader behind a slow link receives no measurements on new connections.',
+    rule: 'The handshake of a measurement may take nearly as long as the whole call.',
+    where: 'wire/calls/measurement-calls.integration',
+    edits: [['wire/calls/measurement-calls.ts', '{ connectTimeoutMs }', '{}']],
+  },
+  {
     name: 'successor-no-better',
     description: 'Leadership moves although all links are equally slow.',
     rule: 'A majority must reach the successor much more quickly.',
