@@ -56,6 +56,15 @@ async function slowLinks({ store, sick }: Site, to: readonly number[], rampMs: n
   return () => (delay.kill(), once(delay, 'exit'));
 }
 
+/** The link slows gradually, so that its connections stay open and the machine is never isolated. */
+async function breakOneLinkAndSlowTheOther(site: Site, rampMs: number) {
+  const repairs = [
+    await firewall(site, { input: `ip saddr ${addressOf(site.other)}` }),
+    await slowLinks(site, peersOf(site.sick), rampMs),
+  ];
+  return () => Promise.all(repairs.map((repair) => repair()));
+}
+
 async function hangDisk({ operator, sick }: Site) {
   const members = [`order-${sick}`, `catalog-${sick}`];
   for (const member of members) await operator.call(member, 'POST', '/faults', { kind: 'slow-sync', ms: 30_000 });
@@ -106,6 +115,11 @@ export const machineFaults: readonly MachineFault[] = [
       },
     ];
   }),
+  {
+    title: 'one link breaks and the other slows',
+    rampMs: 15_000,
+    apply: (site) => breakOneLinkAndSlowTheOther(site, 15_000),
+  },
   { title: 'the disk hangs', isInvisibleOn: ['PostgreSQL'], apply: hangDisk },
   { title: 'the processes are stopped for nine tenths of the time', apply: stopMostOfTheTime },
   { title: 'the power is switched off', apply: switchOff },
