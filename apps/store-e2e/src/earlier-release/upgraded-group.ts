@@ -146,13 +146,14 @@ export class UpgradedGroup {
     this.isOpen = false;
     const acknowledged = Object.fromEntries(await Promise.all(this.clients));
     await this.take({ by: closing, number: 1 });
-    const ledgers = (): Promise<readonly (Ledger | undefined)[]> =>
-      Promise.all(this.members.map((member) => member.ledger()));
+    // A run of the job that is in flight can still add a command, so a later read could find the members apart again.
+    let ledgers: readonly (Ledger | undefined)[] = [];
     await this.until('all members have applied every command', async () => {
-      const [first, ...others] = await ledgers();
+      ledgers = await Promise.all(this.members.map((member) => member.ledger()));
+      const [first, ...others] = ledgers;
       return first?.last[closing] === 1 && others.every((ledger) => ledger?.applied === first.applied);
     });
-    return { acknowledged, ledgers: await ledgers() };
+    return { acknowledged, ledgers };
   }
 
   async dispose(): Promise<void> {
