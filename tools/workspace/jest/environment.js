@@ -1,5 +1,6 @@
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+const { disableUsedStorages } = require('./async-storages.js');
 const { skipUnsupported } = require('./platforms.js');
 
 // In a `vm` context every read of a global calls an interceptor in C++, which V8 cannot optimize: `Math.imul` in a loop is
@@ -15,6 +16,11 @@ module.exports = class extends TestEnvironment {
   async setup() {
     await super.setup();
     bindBuiltIns.runInContext(this.getVmContext());
+  }
+
+  async teardown() {
+    disableUsedStorages();
+    await super.teardown();
   }
 
   handleTestEvent(event, state) {
