@@ -29,7 +29,7 @@ module.exports = class TestCountReporter {
       files: results.testResults.map(({ testFilePath, perfStats, failureMessage }) => ({
         path: relative(join(__dirname, '../../..'), testFilePath),
         ms: perfStats.runtime,
-        hasFailed: Boolean(failureMessage),
+        failureMessage,
       })),
     });
     if (this.checkResults !== undefined) writeFileSync(join(this.checkResults, `${randomUUID()}.json`), counts);
