@@ -9,11 +9,13 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
     it.each(hasEtcd ? ['folders', 'etcd'] : ['folders'])(
       'serve no stale price while faults are injected into their leader (consensus engine: %s)',
       async (engine) => {
-        const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
+        const { output, text } = await runTool(
+          `instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '),
+        );
 
         // Assert the number of cache hits, which the tool waits to reach. The hit ratio depends on the machine.
         const { stale, hits } = JSON.parse(output) as Record<string, number>;
-        expect(stale).toBe(0);
+        if (stale !== 0) throw new Error(`Stale prices were served:\n${text}`);
         expect(hits).toBeGreaterThanOrEqual(80_000);
       },
       600_000,

@@ -5,14 +5,14 @@ export type PriceResponse = { readonly price: number; readonly isHit: boolean } 
 
 /**
  * Sends pipelined requests on one raw connection, because an HTTP client would cost more than the cache hit itself.
- * Each response of the price service is one flat JSON object, so a closing brace marks its end.
+ * Each response of the price service has a `Content-Length`, or no body.
  */
 export class PriceConnection {
   private socket: Socket | undefined;
   private readonly waiting: ((response: PriceResponse) => void)[] = [];
   private unsent = '';
 
-  constructor(private readonly port: number) {}
+  constructor(readonly port: number) {}
 
   request(method: 'GET' | 'PUT', path: string): Promise<PriceResponse> {
     if (this.unsent === '') queueMicrotask(() => this.send());
@@ -33,9 +33,11 @@ export class PriceConnection {
     const socket = connect({ port: this.port, host: '127.0.0.1', noDelay: true }).setEncoding('latin1');
     let rest = '';
     socket.on('data', (text: string) => {
-      const responses = (rest + text).split('}');
-      rest = responses.pop() ?? '';
-      for (const response of responses) this.waiting.shift()?.(parse(response));
+      rest += text;
+      for (let length = responseLength(rest); length <= rest.length; length = responseLength(rest)) {
+        this.waiting.shift()?.(parse(rest.slice(0, length)));
+        rest = rest.slice(length);
+      }
     });
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
@@ -47,9 +49,18 @@ export class PriceConnection {
   }
 }
 
+/** Returns the length of the first response in `text`, or `Infinity` if its headers are incomplete. */
+function responseLength(text: string): number {
+  const separator = '\r\n\r\n';
+  const headersEnd = text.indexOf(separator);
+  if (headersEnd < 0) return Infinity;
+  const bodyLength = /\r\ncontent-length: *(\d+)/i.exec(text.slice(0, headersEnd))?.[1] ?? 0;
+  return headersEnd + separator.length + Number(bodyLength);
+}
+
 function parse(response: string): PriceResponse {
   if (!response.startsWith('HTTP/1.1 200')) return undefined;
-  const price = Number(response.slice(response.lastIndexOf(':') + 1));
+  const price = Number(response.slice(response.lastIndexOf(':') + 1, -1));
   if (!Number.isInteger(price)) throw new Error(`There is no price in this response: ${response}`);
   return { price, isHit: response.includes('; hit') };
 }

@@ -80,7 +80,7 @@ export class PriceTraffic {
     if (response.isHit) this.counts.hits += 1;
     if (response.price < due) {
       this.counts.stale += 1;
-      this.firstStale ??= `toy ${toy} was shown at ${response.price} after ${due} was acknowledged`;
+      this.firstStale ??= `toy ${toy} was shown at ${response.price} after ${due} was acknowledged, in a cache ${response.isHit ? 'hit' : 'miss'} on port ${connection.port}`;
     }
     return true;
   }
