@@ -9,6 +9,7 @@ import {
   type GroupOptions,
   type HostedGroup,
   type JobRun,
+  type JobStatus,
   LeaderCron,
   LeaderGroups,
   LeaderJobs,
@@ -156,8 +157,12 @@ const handlers: MemberRequests = {
   setClock: (aheadMs) => void (clock.aheadMs = aheadMs),
   async settle() {
     const serves = (): boolean => handlers.status().serving;
+    const now = clock.epochMs();
+    const isPending = ({ current, nextDueAt }: JobStatus): boolean =>
+      current !== null || nextDueAt === null || nextDueAt.getTime() <= now;
     await group.jobs.flush();
-    while (serves() && group.jobs.list().some(({ current }) => current !== null)) await sleep(5);
+    // On a database server, a job can still be due after `flush`, because the leader first reads the stored requests.
+    while (serves() && group.jobs.list().some(isPending)) await sleep(5);
     if (!serves()) return undefined;
     const { since, stalls } = app.get(Service);
     return { servedMs: performance.now() - since, stallMs: stalls.max / 1e6 };

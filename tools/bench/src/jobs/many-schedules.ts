@@ -32,9 +32,9 @@ export function benchSchedules({ rounds = 3 }: { readonly rounds?: number }): Pr
       const samples = loads.map((): Sample[] => []);
       for (let turn = 0; turn < rounds; turn++) {
         reportStep('round', turn, rounds);
-        for (const [offset, load] of loads.entries())
-          if (turn === 0 || load.count <= 10_000)
-            samples[offset]?.push(await JobGroup.during(setup, (group) => measure(group, load)));
+        const measured = [...loads.entries()].filter(([, { count }]) => turn === 0 || count <= 10_000);
+        for (const [offset, load] of steps('schedule count', measured))
+          samples[offset]?.push(await JobGroup.during(setup, (group) => measure(group, load)));
       }
       const cpu = samples.map((own) => own.map(({ cpuMsPerRun }) => cpuMsPerRun));
       for (const [offset, own] of samples.entries()) {
