@@ -13,8 +13,9 @@ const [, , command] = process.argv;
 switch (command) {
   case 'prepack':
     buildCommonJs(root, folder);
-    if (isQuorumkit(readManifest(process.cwd()))) prepareFiles();
+    // This puts a backup into `dist`, so it must precede the selection of the files.
     writeRegistryReadme(root, folder);
+    if (isQuorumkit(readManifest(process.cwd()))) prepareFiles();
     break;
   case 'postpack':
     restoreReadme(root, folder);
@@ -35,6 +36,7 @@ function prepareFiles(): void {
     checkPackedFiles(process.cwd());
   } catch (error) {
     // npm does not run `postpack` after a failed `prepack`.
+    restoreReadme(root, folder);
     restoreBuild(process.cwd());
     throw error;
   }
