@@ -69,11 +69,7 @@ if (manager === 'pnpm' && libraries.includes('cache') && !hasLeader) repack('cac
 
 const tarballs = new Map(libraries.map((name) => [`@quorumkit/${name}`, copyToVendor(tarballOf(name))]));
 if (manager === 'npm') {
-  run(
-    project,
-    `npm install --prefer-offline ${[...tarballs.values()].join(' ')}`,
-    'The tarballs are in the vendor folder.',
-  );
+  run(project, `npm install ${[...tarballs.values()].join(' ')}`, 'The tarballs are in the vendor folder.');
 } else {
   addDependencies(tarballs);
   installDependencies();

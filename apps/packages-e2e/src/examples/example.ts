@@ -32,7 +32,7 @@ export async function buildExample(
   await run(nest11, 'cp', '-al', 'node_modules', folder);
   cpSync(join(nest11, 'package-lock.json'), join(folder, 'package-lock.json'));
   const tarballs = libraries.filter((file) => packages.some((one) => basename(file).startsWith(`quorumkit-${one}-`)));
-  await run(folder, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...tarballs);
+  await run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...tarballs);
   await run(folder, 'npm', 'run', 'build');
   return folder;
 }

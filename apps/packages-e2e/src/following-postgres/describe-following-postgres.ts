@@ -126,7 +126,7 @@ async function buildOnNest11(application: string): Promise<void> {
   // pg.
   const mikroOrm = ['@mikro-orm/core@7.2.5', '@mikro-orm/postgresql@7.2.5'];
   const orms = ['pg@8.16', '@types/pg@8', 'knex@3', 'kysely@0.28', ...mikroOrm];
-  await run(application, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', 'dataloader@2', ...orms);
+  await run(application, 'npm', 'install', '--no-audit', '--no-fund', 'dataloader@2', ...orms);
   copyFixtures('blog', join(application, 'src'));
   await build(application, ['typeorm', 'drizzle', 'prisma']);
 }

@@ -39,7 +39,7 @@ describe('the package installed from a git URL of this repository', () => {
     const shop = join(folder, 'empty');
     await mkdir(shop);
     const port = await findFreeBasePort();
-    const npx = ['--yes', '--prefer-offline', url];
+    const npx = ['--yes', url];
 
     const store = new RunningProgram(shop, 'npx', [...npx, 'up', '--port', String(port), '--data-dir', './shop']);
     try {
@@ -65,15 +65,7 @@ describe('the package installed from a git URL of this repository', () => {
   });
 
   it('lets an application load the libraries as ES modules and as CommonJS', async () => {
-    const command = await run(
-      folder,
-      'npx',
-      '--yes',
-      '--prefer-offline',
-      `--package=${url}`,
-      '-c',
-      'command -v toystore',
-    );
+    const command = await run(folder, 'npx', '--yes', `--package=${url}`, '-c', 'command -v toystore');
     installation = dirname(dirname(dirname(command.trim())));
     const application = join(folder, 'application');
     await mkdir(application);

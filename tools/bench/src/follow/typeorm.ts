@@ -33,7 +33,7 @@ export interface QueryBuilder {
 /** Installs TypeORM into a scratch folder, so that `npm ci` of the repository does not have to. Returns the folder. */
 export async function installTypeorm(): Promise<string> {
   const folder = await newFolder('typeorm-');
-  const flags = ['--prefix', folder, '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
+  const flags = ['--prefix', folder, '--ignore-scripts', '--no-audit', '--no-fund'];
   await promisify(execFile)('npm', ['install', ...flags, `typeorm@${typeormVersion}`], { cwd: folder });
   return folder;
 }
