@@ -1,14 +1,25 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildInputs, copyCheckout } from '@toystore/packing/checkout-copy';
 import { checkout } from './readme-programs.js';
 import { run } from './run.js';
+
+/**
+ * Copies the checkout into `folder`, and returns the path of the copy's `add-package.mjs`. Packing temporarily rewrites
+ * each library's README and `dist`, which other tests read at the same time.
+ */
+export function isolatedAddPackage(folder: string): string {
+  const copy = join(folder, 'checkout');
+  copyCheckout(copy, buildInputs());
+  return join(copy, 'tools/add-package.mjs');
+}
 
 /** Packs the libraries with the manual's installation command, and resolves to the tarballs. */
 export async function packLibraries(folder: string): Promise<readonly string[]> {
   const project = join(folder, 'added');
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
-  await run(project, process.execPath, join(checkout, 'tools/add-package.mjs'), 'leader', 'cache');
+  await run(project, process.execPath, isolatedAddPackage(folder), 'leader', 'cache');
   await run(project, process.execPath, '--eval', "require('@quorumkit/leader'); require('@quorumkit/cache')");
   return readdirSync(join(project, 'vendor')).map((file) => join(project, 'vendor', file));
 }
@@ -21,7 +32,7 @@ export async function installInto(
 ): Promise<void> {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'shop', private: true, ...manifest }));
-  await run(folder, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages);
+  await run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...packages);
 }
 
 /** Copies a built application and installs its dependencies with Yarn, which keeps the packages in archives. */

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +17,7 @@ import { compile, copyFixtures, installInto, packLibraries, replaceOnce } from '
 import { installAhead, installationsEnded } from './install-ahead.js';
 import { installOrms } from './orm-packages.js';
 import { expectCacheQuickStartToHit, writeQuickStart } from './quick-start.js';
-import { exampleIn } from './readme-programs.js';
+import { checkout, exampleIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { run, RunningProgram } from './run.js';
 
@@ -29,6 +30,10 @@ const forgeryProtection = [
   ...['@fastify/csrf-protection@8', '@fastify/cookie@11'],
 ];
 
+const changeTimes = (): number[] =>
+  ['README.md', 'dist/index.js'].map((file) => statSync(join(checkout, 'libs/raft', file)).ctimeMs);
+const changeTimesBefore = changeTimes();
+
 let folder: string;
 let libraries: readonly string[];
 beforeAll(async () => {
@@ -40,9 +45,17 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-it('publint reports no problems in the packages', async () => {
+it('packs without writing to the checkout, which other tests are reading', () => {
+  expect(changeTimes()).toEqual(changeTimesBefore);
+});
+
+it('packs the README of each package without its backup', async () => {
   for (const library of libraries)
-    await run(folder, 'npx', '--yes', '--prefer-offline', 'publint@0.3', library, '--strict');
+    expect((await run(folder, 'tar', '-tf', library)).match(/.*README\.md/g)).toEqual(['package/README.md']);
+});
+
+it('publint reports no problems in the packages', async () => {
+  for (const library of libraries) await run(folder, 'npx', '--yes', 'publint@0.3', library, '--strict');
 });
 
 describe('a NestJS 12 application with ES modules and the packed libraries', () => {

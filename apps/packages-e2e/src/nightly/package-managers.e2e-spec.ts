@@ -1,23 +1,26 @@
-import { existsSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
-import { compile, copyFixtures, installInto, readText } from '../fresh-application.js';
-import { checkout } from '../readme-programs.js';
+import { compile, copyFixtures, installInto, isolatedAddPackage, readText } from '../fresh-application.js';
 import { run } from '../run.js';
 
 const dependencies = { '@nestjs/common': '11', '@nestjs/core': '11', 'reflect-metadata': '0.2', rxjs: '7' };
-const addPackage = [process.execPath, join(checkout, 'tools/add-package.mjs')];
-const addPackages = [...addPackage, 'leader', 'cache'];
 const loadPackages = ['node', '--eval', "require('@quorumkit/leader'); require('@quorumkit/cache')"];
 /** No package manager can use this registry, so a request for one of the packages fails the installation. */
 const noRegistry = 'unsupported://127.0.0.1/';
 let folder: string;
+let addPackage: readonly string[];
+let addPackages: readonly string[];
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'toystore-managers-'));
+  addPackage = [process.execPath, isolatedAddPackage(folder)];
+  addPackages = [...addPackage, 'leader', 'cache'];
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
@@ -77,6 +80,35 @@ describe('add-package.mjs', () => {
     });
 
     expect(await Promise.all(installs)).toEqual(['', '', '']);
+  });
+
+  it('installs a dependency that was published after npm cached its list of versions', async () => {
+    const [name, project, port] = ['@shop/prices', join(folder, 'cached-metadata'), await freePort()];
+    const url = `http://127.0.0.1:${port}`;
+    await write(project, {
+      '.npmrc': `@shop:registry=${url}\n`,
+      'package.json': { dependencies: { [name]: '^1.0.1' } },
+      'published/package.json': { name, version: '1.0.1' },
+    });
+    const tarball = (await run(project, 'npm', 'pack', './published')).trim();
+    const versions: Record<string, object> = { '1.0.0': { name, version: '1.0.0' } };
+    const registry = createServer((request, response) => {
+      response.setHeader('cache-control', 'max-age=0');
+      if (request.url === `/${tarball}`) response.end(readFileSync(join(project, tarball)));
+      else response.end(JSON.stringify({ name, versions }));
+    });
+    await once(registry.listen(port, '127.0.0.1'), 'listening');
+    const ownCache = `npm_config_cache=${join(folder, 'npm-cache')}`;
+    try {
+      await expect(run(project, 'env', ownCache, 'npm', 'install')).rejects.toThrow('ETARGET');
+      versions['1.0.1'] = { name, version: '1.0.1', dist: { tarball: `${url}/${tarball}` } };
+
+      await run(project, 'env', ownCache, ...addPackage, 'raft');
+    } finally {
+      registry.close();
+    }
+
+    expect(JSON.parse(readText(project, 'node_modules', name, 'package.json'))).toEqual({ name, version: '1.0.1' });
   });
 
   it('adds only the cache to a pnpm project whose sibling has the leader package', async () => {

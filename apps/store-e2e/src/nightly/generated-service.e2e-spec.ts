@@ -1,22 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import { findFreeBasePort } from '@toystore/lab';
-import { copyCheckout } from '../checkout-copy.js';
+import { buildInputs, copyCheckout } from '@toystore/packing/checkout-copy';
 import { namedBlock } from '../named-block.js';
 import { until } from '../store-under-test.js';
 import { workspace } from '../task-graph.js';
@@ -69,8 +60,7 @@ const getToy = (port: number, name = 'tux'): Promise<Response> => fetch(`http://
 
 beforeAll(async () => {
   copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-generator-')));
-  const rootFiles = readdirSync(workspace, { withFileTypes: true }).filter((entry) => entry.isFile());
-  copyCheckout(copy, [...rootFiles.map(({ name }) => name), 'apps', 'libs', 'tools', 'docs', 'data/toys.csv']);
+  copyCheckout(copy, [...buildInputs(), 'docs']);
   symlinkSync(join(workspace, 'node_modules/.bin'), join(copy, 'node_modules/.bin'));
   ports = { PORT: await findFreeBasePort(), SAMPLE_PORT: await freePort(), SECOND_SAMPLE_PORT: await freePort() };
   const settings = Object.entries(ports).map(([variable, port]) => `${variable}=${port}\n`);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { findFreeBasePort, type StatusReport } from '@toystore/lab';
-import { copyCheckout } from '../checkout-copy.js';
+import { copyCheckout } from '@toystore/packing/checkout-copy';
 import { until } from '../store-under-test.js';
 import { taskGraph } from '../task-graph.js';
 

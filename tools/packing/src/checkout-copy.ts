@@ -9,7 +9,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { workspace } from './task-graph.js';
+
+const workspace = join(import.meta.dirname, '../../..');
+
+/** The files and folders that a copy of the checkout needs to build every project. */
+export function buildInputs(): readonly string[] {
+  const rootFiles = readdirSync(workspace, { withFileTypes: true }).filter((entry) => entry.isFile());
+  return [...rootFiles.map(({ name }) => name), 'apps', 'libs', 'tools', 'data/toys.csv'];
+}
 
 /** Copies the given files and folders of the built checkout. Third-party packages are linked. */
 export function copyCheckout(copy: string, parts: readonly string[]): void {
