@@ -12,14 +12,23 @@ interface Writer {
   sendDelete(): Promise<unknown>;
 }
 
+/**
+ * A `set` that follows a miss resolves unconfirmed once its instance has had no leader for a whole lease, which happens
+ * on an overloaded machine. With a lease, `set` alone must have reached every instance.
+ */
+async function updateAndSet({ cache, manager, key, update }: Writer): Promise<void> {
+  await manager.set(key, await update());
+  if (!cache.explain('leases/any').leaseInForce) await cache.acknowledged();
+}
+
 /** Each write resolves when it has been acknowledged. */
 export const writes = {
   mutate: ({ cache, key, update }) => cache.mutate(key, update),
   del: ({ manager, key, update }) => update().then(() => manager.del(key)),
-  set: async ({ manager, key, update }) => manager.set(key, await update()),
-  'get and set': async ({ manager, key, update }) => {
-    await manager.get(key);
-    await manager.set(key, await update());
+  set: updateAndSet,
+  'get and set': async (writer) => {
+    await writer.manager.get(writer.key);
+    await updateAndSet(writer);
   },
   'del if get': async ({ manager, key, update }) => {
     await update();
