@@ -26,14 +26,15 @@ export class Session {
   private browser = new Browser('');
   private readonly cleanups: (() => unknown)[] = [];
   private lastObservedMs = 0;
-  private hasStalled = false;
+  private firstStall: string | undefined;
 
   /**
    * Runs the script and returns its observations. A stall can expire a lease, which rightly costs hits, so a run with a
    * stall is repeated regardless of its results.
    */
   static async record(script: (session: Session) => Promise<void>): Promise<Session['observations']> {
-    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const stalls: string[] = [];
+    while (stalls.length < attemptsMax) {
       const session = new Session();
       try {
         await script(session);
@@ -41,9 +42,10 @@ export class Session {
         session.browser.close();
         for (const cleanUp of session.cleanups.reverse()) await cleanUp();
       }
-      if (!session.hasStalled) return session.observations;
+      if (session.firstStall === undefined) return session.observations;
+      stalls.push(session.firstStall);
     }
-    throw new Error(`An application stalled for more than ${stallMs} ms in each of ${attemptsMax} runs.`);
+    throw new Error(`An application stalled for more than ${stallMs} ms in every run:\n${stalls.join('\n')}`);
   }
 
   /** Directs the following requests to an application that is ready to cache. */
@@ -58,9 +60,11 @@ export class Session {
   }
 
   observe(action: string, result: Result): void {
-    this.hasStalled ||= performance.now() - this.lastObservedMs > stallMs;
+    const where = { ...this.where, step: this.observations.length, action };
+    const elapsedMs = performance.now() - this.lastObservedMs;
+    if (elapsedMs > stallMs) this.firstStall ??= `${Math.round(elapsedMs)} ms at ${JSON.stringify(where)}`;
     this.lastObservedMs = performance.now();
-    this.observations.push({ where: { ...this.where, step: this.observations.length, action }, result });
+    this.observations.push({ where, result });
   }
 
   async visit(visit: Visit): Promise<Page> {

@@ -70,12 +70,21 @@ export async function openShop(session: Session, options: ShopOptions = {}): Pro
     });
   const shop: Shop = { app, cache: app.get(CoherentCache), price: 10 };
   await app.listen(0, '127.0.0.1');
+  if (options.module !== undefined && 'instances' in options.module) {
+    // The scripts share a database, so the first write waits for the leases that an earlier script's leader granted.
+    await untilCaching(app);
+    await shop.cache.mutate('unused/key', () => undefined);
+  }
   await connect(session, app);
   return shop;
 }
 
 /** Connects the session as soon as the application caches. */
 export async function connect(session: Session, app: INestApplication): Promise<void> {
-  while (app.get(CoherentCache).stats().leaseInForce === false) await sleep(5);
+  await untilCaching(app);
   session.connect(await app.getUrl());
+}
+
+async function untilCaching(app: INestApplication): Promise<void> {
+  while (app.get(CoherentCache).stats().leaseInForce === false) await sleep(5);
 }
