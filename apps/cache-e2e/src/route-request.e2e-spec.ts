@@ -73,9 +73,7 @@ const price = 'select price from toys where id = 1';
     await until(async () => /hit; ttl=[1-9]/.test((await instance.get('price')).cacheStatus));
 
     expect(stale.headers.get('cache-status')).toContain('hit; ttl=-');
-    const { entry } = await instance.cache.lookUp(instance.cache.stats().keys[0] as never, () =>
-      Promise.reject(new Error('A hit needs no load.')),
-    );
-    expect(entry.kind === 'value' && entry.value.response).toBeUndefined();
+    const entries = [...instance.cache.runtime.state.values.entries()];
+    expect(entries.map(([, entry]) => entry.kind === 'value' && entry.value.response)).toEqual([undefined]);
   });
 });

@@ -1,6 +1,7 @@
-import { isCacheKey, isEntryKey, nameOf, withoutRoute, type CacheKey } from '../core/cache-key.js';
+import { isCacheKey, isEntryKey, nameOf, type CacheKey } from '../core/cache-key.js';
 import { slotsOf } from '../core/cache-state.js';
 import { variantsOf } from '../core/held-variants.js';
+import { listedKeyOf, storedKeyOfBridge } from '../core/stored-key.js';
 import type { KeyvEnvelope } from '../integrations/keyv-store.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { currentWrite } from '../serving/call-context.js';
@@ -105,7 +106,7 @@ export class CoherentKeyvStore {
       if (entry?.kind !== 'value') continue;
       beginNestedRead(runtime, key)?.(entry);
       yield [
-        (originalKeys.get(entry.value) ?? withoutRoute(key)) as CacheKey,
+        (originalKeys.get(entry.value) ?? listedKeyOf(key)) as CacheKey,
         this.envelopeOf(entry, entry.value.value),
       ];
     }
@@ -125,9 +126,11 @@ export class CoherentKeyvStore {
 
   private read(key: CacheKey, { isInWrap = false } = {}): KeyvEnvelope | undefined {
     const { runtime } = this.cache;
-    const found = readDirectly(runtime, key, { isShared: isInWrap });
+    const stored = storedKeyOfBridge(key);
+    const found = readDirectly(runtime, stored, { isShared: isInWrap });
     if (found?.entry.kind !== 'value') {
-      removeWithheld(runtime, variantsOf(runtime.state.heldVariants, key));
+      const withheld = variantsOf(runtime.state.heldVariants, key).filter((each) => each !== stored);
+      removeWithheld(runtime, withheld);
       return undefined;
     }
     const {

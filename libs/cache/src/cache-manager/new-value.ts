@@ -1,5 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { offer, type LoadResult, type RetentionOptions } from '../core/coherent-cache.js';
+import { storedKeyOfBridge, type StoredKey } from '../core/stored-key.js';
 import { UnversionedValueError } from '../serving/cache-errors.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { currentLoad, isLoading } from '../serving/call-context.js';
@@ -20,6 +21,7 @@ export class NewValue {
   readonly groups: readonly CacheKey[];
   /** The time at which the TTL that the caller has requested ends. */
   readonly expiresMs: number;
+  private readonly slot: StoredKey;
   private readonly result: LoadResult<Payload> | undefined;
 
   /** @throws UnversionedValueError if another service owns the data and the value has no version. */
@@ -29,8 +31,10 @@ export class NewValue {
     readonly given: unknown,
     keep: RetentionOptions,
   ) {
+    const stored = storedKeyOfBridge(key);
+    this.slot = slotOf(runtime, stored);
     try {
-      this.result = toResult(runtime, key, loadedFrom(given), { keep });
+      this.result = toResult(runtime, stored, loadedFrom(given), { keep });
     } catch (error) {
       if (error instanceof UnversionedValueError) runtime.counters.unversionedSetsRefused += 1;
       if (!(error instanceof UncopyableError)) throw error;
@@ -47,7 +51,7 @@ export class NewValue {
     const value = {
       digest,
       version: this.result?.version,
-      slot: slotOf(runtime, key),
+      slot: this.slot,
       isFromOwnLoad: isLoading(runtime, key),
     };
     fillSource(runtime, key, { digest }, () => dropDifferingCopies(runtime.state, key, value));
@@ -55,9 +59,7 @@ export class NewValue {
   }
 
   store(): boolean {
-    const { runtime, key, result } = this;
-    return (
-      result !== undefined && offer(runtime.state, slotOf(runtime, key), result, runtime.scheduler.now()) === 'stored'
-    );
+    const { runtime, slot, result } = this;
+    return result !== undefined && offer(runtime.state, slot, result, runtime.scheduler.now()) === 'stored';
   }
 }

@@ -23,10 +23,7 @@ const groupPrefix = 'groups/';
 /** A group name that needs no encoding: it is valid in a header, in a URL, and in the messages of every release. */
 const plainGroupName = /^[\x20-\x7e]{1,128}$/;
 
-/**
- * Separates a base key from its variant suffix, such as a user or a language. The separator is a control character, and
- * names from a URL are checked for it before they become keys.
- */
+/** Separates a base key from its variant suffix, such as a user or a language. See also `StoredKey`. */
 const variantSeparator = '\n';
 
 export function cacheKey(collection: string, name: string): CacheKey {
@@ -91,11 +88,6 @@ export function variantOf(key: CacheKey, variant: string): CacheKey {
 /** Returns the variant of a key that belongs to one route. */
 export function routeVariantOf(key: CacheKey, route: number): CacheKey {
   return variantOf(key, `route=${route}`);
-}
-
-/** Returns the key as applications see it. The number of its route means nothing outside this process. */
-export function withoutRoute(key: CacheKey): CacheKey {
-  return key.replace(/\nroute=\d+/, '') as CacheKey;
 }
 
 export function collectionOf(key: CacheKey): string {

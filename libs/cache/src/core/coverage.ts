@@ -1,7 +1,8 @@
-import { collectionOf, isGroup, isVariant, isWholeCollection, withoutRoute, type CacheKey } from './cache-key.js';
+import { collectionOf, isGroup, isVariant, isWholeCollection, type CacheKey } from './cache-key.js';
 import type { CoherentCacheState } from './cache-state.js';
 import { variantsOf } from './held-variants.js';
 import { baseTargetOf, targetOf } from './key-spelling.js';
+import { listedKeyOf } from './stored-key.js';
 
 /** The entries and loads that the invalidation of one key affects. */
 export interface Coverage {
@@ -27,8 +28,8 @@ export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Cove
   }
   if (!cache.rules.reachesVariants()) return { held: [key], loading: [key] };
   if (isVariant(key)) {
-    const isSame = (candidate: CacheKey) => candidate === key || withoutRoute(candidate) === key;
-    return { held: [key, ...variantsOf(cache.heldVariants, key)], loading: loadingKeys(cache, isSame) };
+    const isSame = (candidate: CacheKey) => candidate === key || listedKeyOf(candidate) === key;
+    return { held: [...new Set([key, ...variantsOf(cache.heldVariants, key)])], loading: loadingKeys(cache, isSame) };
   }
   if (!cache.hasVariants) return { held: [target], loading: [target] };
   const isAbout = (candidate: CacheKey) => (cache.flights.get(candidate)?.target ?? baseTargetOf(candidate)) === target;

@@ -1,5 +1,6 @@
-import { baseOf, collectionOf, wholeCollection, type CacheKey } from './cache-key.js';
+import type { CacheKey } from './cache-key.js';
 import { targetOf } from './key-spelling.js';
+import { keysCovering } from './stored-key.js';
 import { beforeAnyVersion, compareVersions, newerOf, type CompareVersions, type Version } from './version.js';
 
 /**
@@ -36,10 +37,7 @@ export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey
     const raised = floors.byKey.get(targetOf(about));
     if (raised !== undefined) floor = newerOf(floor, raised, floors.compare);
   };
-  raise(key);
-  const base = baseOf(key);
-  if (base !== key) raise(base);
-  raise(wholeCollection(collectionOf(key)));
+  for (const covering of keysCovering(key)) raise(covering);
   for (const group of groups) raise(group);
   return floor;
 }

@@ -1,5 +1,6 @@
-import { baseOf, withoutRoute, type CacheKey } from './cache-key.js';
+import { baseOf, isVariant, type CacheKey } from './cache-key.js';
 import { baseTargetOf } from './key-spelling.js';
+import { listedKeyOf, setVariantOf, storedKeyOfBridge } from './stored-key.js';
 
 /**
  * The cached variants (such as one per user) and other spellings of each invalidation target, so that an invalidation
@@ -18,9 +19,10 @@ export function removeVariant(held: HeldVariants, key: CacheKey): void {
   if (variants?.delete(key) === true && variants.size === 0) held.delete(base);
 }
 
-/** Returns the cached variants of exactly this spelling of a key, or the routes' entries for a variant. */
+/** Returns the cached variants of exactly this spelling of a key, and those that are listed under it. */
 export function variantsOf(held: HeldVariants, key: CacheKey): readonly CacheKey[] {
+  const fromSet = setVariantOf(storedKeyOfBridge(key));
   return [...(held.get(baseTargetOf(key)) ?? [])].filter(
-    (each) => each !== key && (baseOf(each) === key || withoutRoute(each) === key),
+    (each) => isVariant(each) && (baseOf(each) === key || listedKeyOf(each) === key || each === fromSet),
   );
 }

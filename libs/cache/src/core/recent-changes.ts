@@ -1,5 +1,6 @@
-import { baseOf, collectionOf, isGroup, wholeCollection, type CacheKey } from './cache-key.js';
+import { isGroup, type CacheKey } from './cache-key.js';
 import { targetOf } from './key-spelling.js';
+import { keysCovering } from './stored-key.js';
 
 /**
  * The maximum number of keys in each of the two maps of `RecentChanges`. When `newer` is full, it replaces `older`,
@@ -51,7 +52,7 @@ export function noteChangeOfEverything(changes: RecentChanges): void {
 /** Whether the key, its base key (for a variant) or its collection was invalidated after the tick `since`. */
 export function keyChangedSince(changes: RecentChanges, since: number, key: CacheKey): boolean {
   if (changes.everythingAt > since) return true;
-  return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => changedAt(changes, each) > since);
+  return keysCovering(key).some((each) => changedAt(changes, each) > since);
 }
 
 export function groupChangedSince(changes: RecentChanges, since: number, groups: readonly CacheKey[]): boolean {

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { INestApplicationContext } from '@nestjs/common';
 
 import { variantOf, type CacheKey } from '../core/cache-key.js';
+import { isRouteKey } from '../core/stored-key.js';
 import { keyForHost } from '../interceptor/host-key.js';
 import { hasBody } from '../interceptor/node-request.js';
 import { credentialIn } from '../interceptor/request-key.js';
@@ -79,7 +80,7 @@ export function createRawFastPath(
     const resource = name === undefined ? undefined : keyOf(name);
     // The routes are known only once the application has started.
     served ??= runtime.routes.filter(({ paths }) => paths.some((path) => isPrefixWithOneParameter(prefix, path)));
-    if (resource === undefined || served.some(isWrapped)) return false;
+    if (!isRouteKey(resource) || served.some(isWrapped)) return false;
     const keys = served.map((each) => keyForRoute(runtime, each, headerKeyOf(runtime, each.options), resource));
     const base = keys[0] ?? resource;
     if (keys.some((other) => other !== base)) return false;

@@ -1,6 +1,7 @@
 import type { Scheduler } from '../calls/scheduler.js';
-import { baseOf, collectionOf, wholeCollection, type CacheKey } from '../core/cache-key.js';
+import type { CacheKey } from '../core/cache-key.js';
 import { targetOf } from '../core/key-spelling.js';
+import { keysCovering } from '../core/stored-key.js';
 import type { HoldOff } from './messages.js';
 
 /**
@@ -36,7 +37,7 @@ export class HoldOffs {
   covers(key: CacheKey): boolean {
     if (this.endsAt.size === 0) return false;
     this.prune();
-    return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => this.endsAt.has(targetOf(each)));
+    return keysCovering(key).some((each) => this.endsAt.has(targetOf(each)));
   }
 
   prune(): void {

@@ -1,7 +1,8 @@
 import { Logger } from '@nestjs/common';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
-import { withoutRoute, type CacheKey } from '../core/cache-key.js';
+import type { CacheKey } from '../core/cache-key.js';
+import { listedKeyOf } from '../core/stored-key.js';
 import type { Version } from '../core/version.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { explain } from '../serving/explain.js';
@@ -14,8 +15,8 @@ const logger = new Logger('CacheDecisions');
  */
 export function logDecision(runtime: CacheRuntime, key: CacheKey, minimum: Version | undefined): void {
   if (!runtime.config.logDecisions) return;
-  const { wouldServe, because } = explain(runtime, key, minimum);
-  logger.debug(`${JSON.stringify(withoutRoute(key))} ${wouldServe}: ${because}`);
+  const { wouldServe, because } = explain(runtime, key, minimum, key);
+  logger.debug(`${JSON.stringify(listedKeyOf(key))} ${wouldServe}: ${because}`);
 }
 
 export function logBypass(runtime: CacheRuntime, request: IncomingRequest, because: string): void {

@@ -1,6 +1,7 @@
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
-import { isEntryKey, isGroup, isVariant, variantOf, type CacheKey } from '../core/cache-key.js';
+import { isEntryKey, isGroup, variantOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder } from '../core/cache-state.js';
+import { isRouteKey } from '../core/stored-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { withoutHeaders } from './header-key.js';
@@ -158,11 +159,11 @@ function userOf(options: CachedOptions, request: IncomingRequest): string | unde
 
 /**
  * Returns the request's key without its headers, user and host. Returns undefined if the route has no valid key for the
- * request, or if the result of `key` contains the separator that `variantOf` uses.
+ * request, or if the result of `key` could name an internal entry.
  */
 export function sharedKey(options: CachedOptions, request: KeyedRequest): CacheKey | undefined {
   const key = options.key === undefined ? undefined : options.key(request.params, request.query ?? {});
-  if (options.key !== undefined && (key === undefined || !isEntryKey(key) || isVariant(key))) return undefined;
+  if (options.key !== undefined && !isRouteKey(key)) return undefined;
   const base = key ?? pathKey(options, request);
   if (base === undefined || !isEntryKey(base)) return undefined;
   // An overlong value of a `vary` header is unusual, so it is not cached.

@@ -1,5 +1,6 @@
 import type { ServiceAddress } from '../calls/moving-caller.js';
 import type { CacheKey } from '../core/cache-key.js';
+import { listedKeyOf } from '../core/stored-key.js';
 import { type Version, isVersionPart } from '../core/version.js';
 import { ForeignDataError, UnversionedValueError } from '../serving/cache-errors.js';
 import type { CacheMode } from '../serving/cache-mode.js';
@@ -22,5 +23,5 @@ export function ownerMode(origin: ServiceAddress): CacheMode {
 function versionOf(key: CacheKey, loaded: Loaded<unknown>): Version {
   const { epoch, sequence } = Object(loaded) as Partial<Version>;
   if (isVersionPart(epoch) && isVersionPart(sequence)) return { epoch, sequence };
-  throw new UnversionedValueError(key);
+  throw new UnversionedValueError(listedKeyOf(key));
 }

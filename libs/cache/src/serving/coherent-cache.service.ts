@@ -1,10 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import { baseOf, canonicalKey, isCacheKey, withoutRoute, type CacheKey } from '../core/cache-key.js';
+import { baseOf, canonicalKey, isCacheKey, type CacheKey } from '../core/cache-key.js';
 import { flush } from '../core/cache-session.js';
 import type { Entry } from '../core/cache-state.js';
 import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cache.js';
 import { leaseInForce, remainingMs, sessionOf } from '../core/lease.js';
+import { listedKeyOf, storedKeyOf, type StoredKey } from '../core/stored-key.js';
 import type { Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
@@ -80,7 +81,7 @@ export class CoherentCache {
     const key = name as CacheKey;
     usableKey(baseOf(key));
     try {
-      const { entry } = await this.readThrough.lookUp(key, load, how);
+      const { entry } = await this.readThrough.lookUp(storedKeyOf(key), load, how);
       return valueOf<T>(entry);
     } catch (error) {
       if (!(error instanceof UnshareableResponse)) throw error;
@@ -187,7 +188,8 @@ export class CoherentCache {
    * needs no database poll and no comparison with a fresh load. This method is meant for interceptors.
    */
   lookUp(key: CacheKey, load: Load<unknown>, how: LookUp = {}): Served | Promise<Served> {
-    return this.readThrough.lookUp(key, load, how);
+    // Only `CacheInterceptor` sets `routeOptions`, and it passes the route's own variant.
+    return this.readThrough.lookUp(how.routeOptions === undefined ? storedKeyOf(key) : (key as StoredKey), load, how);
   }
 
   /**
@@ -206,7 +208,7 @@ export class CoherentCache {
    * such entries.
    */
   get<T>(key: CacheKey): T | undefined {
-    const found = readDirectly(this.runtime, key);
+    const found = readDirectly(this.runtime, storedKeyOf(key));
     if (found === undefined) removeWithheld(this.runtime, responsesUnder(this.runtime, key).keys());
     return found && valueOf<T>(found.entry);
   }
@@ -269,7 +271,7 @@ export class CoherentCache {
       ...counters,
       name: config.name,
       capacity: config.capacity,
-      keys: [...state.values.entries()].map(([key]) => withoutRoute(key)),
+      keys: [...state.values.entries()].map(([key]) => listedKeyOf(key)),
       negativeEntries: state.absences.size,
       privateEntries: state.privates.size,
       fillsInFlight: state.fillsInFlight,

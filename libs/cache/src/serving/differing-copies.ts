@@ -2,6 +2,7 @@ import { baseOf, isVariant, variantIn, type CacheKey } from '../core/cache-key.j
 import type { CoherentCacheState } from '../core/cache-state.js';
 import { forget } from '../core/coherent-cache.js';
 import { haveSameIds } from '../core/key-spelling.js';
+import { storedKeyOfBridge, type StoredKey } from '../core/stored-key.js';
 import type { Version } from '../core/version.js';
 import { digestOf } from './response/digest.js';
 import type { Payload } from './response/payload.js';
@@ -12,7 +13,7 @@ interface SetValue {
   /** Entries of a newer version stay. */
   readonly version?: Version | undefined;
   /** The key of the value's own entry, if that is not the key of the `set`. */
-  readonly slot?: CacheKey;
+  readonly slot?: StoredKey;
   /** True if a load of this key has called `set`. Its route would never be cached if that invalidated it. */
   readonly isFromOwnLoad?: boolean;
 }
@@ -25,7 +26,7 @@ interface SetValue {
 export function dropDifferingCopies(
   state: CoherentCacheState<Payload>,
   key: CacheKey,
-  { digest, version, slot = key, isFromOwnLoad = false }: SetValue,
+  { digest, version, slot = storedKeyOfBridge(key), isFromOwnLoad = false }: SetValue,
 ): boolean {
   return forget(state, key, version, {
     digest,

@@ -1,8 +1,9 @@
-import { variantOf, type CacheKey } from '../core/cache-key.js';
+import type { CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
 import { variantsOf } from '../core/held-variants.js';
 import { isHit } from '../core/look-up.js';
+import { setVariantOf, type StoredKey } from '../core/stored-key.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite } from './call-context.js';
 import { callerContext } from './callers.js';
@@ -19,8 +20,8 @@ export interface Found {
  * Returns the key under which `set` stores a value. Writes to a followed database do not invalidate such a value, so it
  * then has its own entry, which routes and `wrap` never serve.
  */
-export function slotOf({ mode }: CacheRuntime, key: CacheKey): CacheKey {
-  return mode.learnsOfWritesLate ? variantOf(key, 'set') : key;
+export function slotOf({ mode }: CacheRuntime, key: StoredKey): StoredKey {
+  return mode.learnsOfWritesLate ? setVariantOf(key) : key;
 }
 
 /**
@@ -28,7 +29,7 @@ export function slotOf({ mode }: CacheRuntime, key: CacheKey): CacheKey {
  *
  * @param isShared - True if other callers may receive the result too, as with cache-manager's `wrap`.
  */
-export function readDirectly(runtime: CacheRuntime, key: CacheKey, { isShared = false } = {}): Found | undefined {
+export function readDirectly(runtime: CacheRuntime, key: StoredKey, { isShared = false } = {}): Found | undefined {
   const endRead = beginNestedRead(runtime, key);
   const slot = slotOf(runtime, key);
   const own = hitUnder(runtime, slot) ?? (slot === key ? undefined : hitUnder(runtime, key));
@@ -73,7 +74,7 @@ export function responsesUnder({ state }: CacheRuntime, key: CacheKey): Readonly
 }
 
 /** Finds the response that a route would serve to the caller's request. If several qualify, they must be equal. */
-function responseForCaller(runtime: CacheRuntime, key: CacheKey, isShared: boolean): Found | undefined {
+function responseForCaller(runtime: CacheRuntime, key: StoredKey, isShared: boolean): Found | undefined {
   const responses = responsesUnder(runtime, key);
   if (responses.size === 0 || !runtime.callers.areKnown) return undefined;
   const caller = callerContext.getStore()?.caller;

@@ -1,9 +1,10 @@
-import { baseOf, collectionOf, wholeCollection, type CacheKey } from '../core/cache-key.js';
+import { isVariant, type CacheKey } from '../core/cache-key.js';
 import { forecast, type Forecast } from '../core/cache-session.js';
 import { heldUnder, type CoherentCacheState, type Entry } from '../core/cache-state.js';
 import { variantsOf } from '../core/held-variants.js';
 import { targetOf } from '../core/key-spelling.js';
 import { remainingMs } from '../core/lease.js';
+import { keysCovering, storedKeyOf } from '../core/stored-key.js';
 import { formatVersion, type Version } from '../core/version.js';
 import type { Prospect } from './cache-mode.js';
 import type { CacheExplanation } from './cache-report.js';
@@ -13,14 +14,16 @@ import type { Payload } from './response/payload.js';
 /**
  * Explains how a request for the key would be served now. If only variants of the key are cached, such as one per URL
  * or language, the explanation describes one of those variants.
+ *
+ * @param about - The stored key of the entry to describe.
  */
 export function explain(
   { state, scheduler, past, mode }: CacheRuntime,
   key: CacheKey,
   minimum?: Version,
+  about: CacheKey = entryToExplain(state, key),
 ): CacheExplanation {
   const now = scheduler.now();
-  const about = heldUnder(state, key) === undefined ? (cachedVariantOf(state, key) ?? key) : key;
   const held = heldUnder(state, about);
   const prediction = forecast(state, about, now, minimum);
   const explanation: Prospect = {
@@ -36,6 +39,13 @@ export function explain(
     because: reason(state, { key, held, prediction, minimum }),
   };
   return { ...mode.explain(explanation, held), pastRequests: past.of(key, now) };
+}
+
+function entryToExplain(state: CoherentCacheState<Payload>, key: CacheKey): CacheKey {
+  const own = storedKeyOf(key);
+  // The bridge's entries are listed under their stored keys.
+  const exact = isVariant(key) ? [own] : [own, key];
+  return exact.find((each) => heldUnder(state, each) !== undefined) ?? cachedVariantOf(state, key) ?? own;
 }
 
 /**
@@ -81,7 +91,7 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
 
 /** Explains why a key is not cached. An invalidation leaves a minimum version in `floors`; an eviction does not. */
 function whyNotCached({ floors }: CoherentCacheState<Payload>, key: CacheKey): string {
-  for (const about of [key, baseOf(key), wholeCollection(collectionOf(key))]) {
+  for (const about of keysCovering(key)) {
     const floor = floors.byKey.get(targetOf(about));
     if (floor !== undefined)
       return `Nothing is cached: ${JSON.stringify(about)} was invalidated up to version ${formatVersion(floor)} and has not been loaded since.`;

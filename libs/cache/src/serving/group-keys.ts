@@ -1,4 +1,5 @@
 import { cacheGroup, type CacheKey } from '../core/cache-key.js';
+import { listedKeyOf } from '../core/stored-key.js';
 import { UnusableGroupsError } from './cache-errors.js';
 
 /**
@@ -21,6 +22,6 @@ export function groupKeys(key: CacheKey, ...lists: readonly (readonly string[] |
   if (lists.every((list) => list === undefined || list.length === 0)) return none;
   const names: readonly unknown[] = lists.flatMap((list) => list ?? []);
   const unusable = names.filter((name) => typeof name !== 'string');
-  if (unusable.length > 0) throw new UnusableGroupsError(key, unusable);
+  if (unusable.length > 0) throw new UnusableGroupsError(listedKeyOf(key), unusable);
   return [...new Set((names as readonly string[]).map(cacheGroup))];
 }

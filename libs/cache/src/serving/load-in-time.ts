@@ -1,7 +1,7 @@
 import { abandonFill, releaseFill } from '../core/abandoned-fill.js';
-import { withoutRoute } from '../core/cache-key.js';
 import { failFill } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
+import { listedKeyOf } from '../core/stored-key.js';
 import { FillTimeoutError } from './cache-errors.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { performLoad, type PerformedLoad, type RequestedLoad } from './perform-load.js';
@@ -24,7 +24,7 @@ export async function loadInTime(
   let cancel = () => {};
   const timeout = new Promise<never>((_resolve, reject) => {
     cancel = scheduler.after(config.fillTimeoutMs, () => {
-      const error = new FillTimeoutError(withoutRoute(request.key), config.fillTimeoutMs);
+      const error = new FillTimeoutError(listedKeyOf(request.key), config.fillTimeoutMs);
       reject(error);
       abort.abort(error);
     });

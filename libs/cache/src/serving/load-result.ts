@@ -1,6 +1,7 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { LoadResult } from '../core/coherent-cache.js';
 import type { Sources } from '../core/sources.js';
+import { listedKeyOf } from '../core/stored-key.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
 import type { CachedResponse } from './response/cached-response.js';
@@ -36,7 +37,7 @@ export function toResult(
   const version = mode.versionOf(key, loaded);
   if (typeof loaded !== 'object' || loaded === null || !('value' in loaded || loaded.absent === true))
     throw new TypeError(
-      `The loader for ${key} returned neither { value } nor { absent: true }. Return one of these, or use wrap, which takes the plain value. Nothing was stored.`,
+      `The loader for ${listedKeyOf(key)} returned neither { value } nor { absent: true }. Return one of these, or use wrap, which takes the plain value. Nothing was stored.`,
     );
   const groups = groupKeys(key, how.groups, loaded.groups);
   const { ttlMs = config.ttlMs, staleWhileRevalidateMs, ...others } = how.keep ?? {};

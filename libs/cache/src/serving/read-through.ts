@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 
-import { withoutRoute, type CacheKey } from '../core/cache-key.js';
+import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import {
@@ -20,6 +20,7 @@ import type { FillTicket } from '../core/fill-ticket.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
 import { outdatedFrom } from '../core/sources.js';
+import { listedKeyOf, type StoredKey } from '../core/stored-key.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { Reader } from './cache-mode.js';
@@ -115,7 +116,7 @@ export class ReadThrough implements Reader {
    * Serves a key from the cache or through `load`. It returns synchronously if it does not have to wait, and rejects if
    * `load` rejects.
    */
-  lookUp(key: CacheKey, load: Load<unknown>, how: LookUp = {}): Served | Promise<Served> {
+  lookUp(key: StoredKey, load: Load<unknown>, how: LookUp = {}): Served | Promise<Served> {
     const { runtime } = this;
     const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
     const outer = currentLoad();
@@ -194,7 +195,7 @@ export class ReadThrough implements Reader {
           return this.bypassed(request, undefined);
         counters.refused += 1;
         return this.forwarded(
-          Promise.reject(new CacheOverloadedError(withoutRoute(key), config.fillsInFlightMax, state.fillsAbandoned)),
+          Promise.reject(new CacheOverloadedError(listedKeyOf(key), config.fillsInFlightMax, state.fillsAbandoned)),
           { because: 'stale', collapsed: false },
           request,
         );

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 
-import { nameOf, variantIn, withoutRoute, type CacheKey } from '../../core/cache-key.js';
+import { nameOf, variantIn, type CacheKey } from '../../core/cache-key.js';
 import type { Entry, EntryScope } from '../../core/cache-state.js';
+import { listedKeyOf } from '../../core/stored-key.js';
 import { formatVersion, type Version } from '../../core/version.js';
 import type { CachedResponse } from './cached-response.js';
 import { BufferedStream } from './streamed-body.js';
@@ -95,7 +96,7 @@ function etagOf(key: CacheKey, version: Version, contents: string | readonly (st
   const hash = createHash('sha256');
   // Remove the host, so that all instances compute the same ETag. Their cache keys may differ, because each instance
   // omits the first host name that it sees from its keys. An ETag is scoped to one URL anyway.
-  const variant = variantIn(withoutRoute(key)).replace(/(^|\n)host=[^\n]*$/, '');
+  const variant = variantIn(listedKeyOf(key)).replace(/(^|\n)host=[^\n]*$/, '');
   if (typeof contents === 'string') hash.update(JSON.stringify([variant, contents]));
   else for (const chunk of [JSON.stringify([variant]), ...contents]) hash.update(chunk);
   return `"${formatVersion(version)}-${hash.digest('base64url').slice(0, 12)}"`;
