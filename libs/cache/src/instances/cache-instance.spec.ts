@@ -85,6 +85,22 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
     expect(await change).toMatchObject({ result: 12, definite: false, message: expect.stringContaining('is made') });
   });
 
+  it.each<[string, (cache: CoherentCache) => Promise<unknown>]>([
+    ['cache_change_refused', (cache) => cache.mutate('tokens/secret', () => 12)],
+    ['cache_change_unacknowledged', (cache) => managerOf(cache).del('toys/tux')],
+  ])('names keys and addresses only in the fields of %s', async (code, write) => {
+    const { time, link, writer } = await twoInstances();
+    link.failure = new Error('connect ECONNREFUSED 127.0.0.2:3000');
+    writer.invalidate('tokens/secret');
+
+    const change = caught(write(writer));
+    await time.advance(10_000);
+
+    const error = (await change) as Error;
+    expect(error).toMatchObject({ code, keys: expect.arrayContaining(['tokens/secret']), cause: link.failure });
+    expect(`${error.message} ${error.stack}`).not.toMatch(/tokens\/|toys\/|127\.0\.0\.2/);
+  });
+
   it('delays a shutdown by at most waitMs, however many invalidations are pending', async () => {
     const { time, link, writer, follower } = await twoInstances();
     link.failure = new Error('the cable is cut');

@@ -1,11 +1,14 @@
 import { HttpException } from '@nestjs/common';
 
-// These errors are sent to the application's clients, so addresses and keys appear only in `message`, and not in the
-// HTTP response.
+// GraphQL and many exception filters send `message` to the client. It must not repeat `keys`, which may include other
+// callers' tokens, or `cause`, which may name an address.
+
+/** @internal The one cause whose message is known to contain neither. */
+export class WriteLimitError extends Error {}
 
 /**
  * Thrown by `mutate` when it could not register a write with a leader within `waitMs`, or when too many writes are in
- * flight. The write was not run, so a retry is safe. The client receives 503.
+ * flight. The write was not run, so a retry is safe. The client receives 503. `cause` gives the reason.
  */
 export class ChangeRefusedError extends HttpException {
   override readonly name = 'ChangeRefusedError';
@@ -18,7 +21,8 @@ export class ChangeRefusedError extends HttpException {
   ) {
     const message = 'Nothing was changed; try again later.';
     super({ statusCode: 503, code: 'cache_change_refused', message }, 503, { cause });
-    this.message = `The other instances cannot be notified of a write to ${named(keys)}: ${cause.message}. ${message}`;
+    const reason = cause instanceof WriteLimitError ? cause.message : 'no leader has confirmed it';
+    this.message = `The other instances cannot be notified of a write: ${reason}. ${message}`;
   }
 }
 
@@ -37,17 +41,13 @@ export class ChangeUnacknowledgedError extends HttpException {
   readonly definite = false;
 
   constructor(
-    /** The keys of the write. */
+    /** The unconfirmed keys. They can include those of other callers, so do not send them to a client. */
     readonly keys: readonly string[],
     readonly result: unknown,
     cause: Error,
   ) {
     const message = 'The change is made; do not repeat it. Other instances may show the old value for a while.';
     super({ statusCode: 504, code: 'cache_change_unacknowledged', message }, 504, { cause });
-    this.message = `No leader has confirmed the write to ${named(keys)}: ${cause.message}. ${message}`;
+    this.message = `No leader has confirmed the write. ${message}`;
   }
-}
-
-function named(keys: readonly string[]): string {
-  return keys.length > 3 ? `${keys.slice(0, 3).join(', ')} and ${keys.length - 3} more` : keys.join(', ');
 }

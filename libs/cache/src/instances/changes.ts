@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import type { ChangeCounts } from '../serving/other-instances.js';
-import { ChangeRefusedError, ChangeUnacknowledgedError } from './change-errors.js';
+import { ChangeRefusedError, ChangeUnacknowledgedError, WriteLimitError } from './change-errors.js';
 import type { ChangeReports, Failure } from './change-reports.js';
 import { dropKey } from './drop-key.js';
 import { bounded, type OpenChange } from './messages.js';
@@ -88,7 +88,9 @@ export class Changes {
     if (this.openKeys + keys.length > openKeysMax)
       throw this.rejection(
         keys,
-        new Error(`writes to ${this.openKeys} keys are already in flight, and the limit is ${openKeysMax} keys`),
+        new WriteLimitError(
+          `writes to ${this.openKeys} keys are already in flight, and the limit is ${openKeysMax} keys`,
+        ),
       );
     const id = this.nextId();
     const change = { id, keys, innerIds: [], outer: running(this.context.getStore()), isRunning: true };
