@@ -304,6 +304,8 @@ interface LoadFacts {
    */
   readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
   readonly sources?: Sources | undefined;
+  /** @internal */
+  readonly dependentTtlMs?: number | undefined;
   readonly keep?: RetentionOptions | undefined;
   /** The size that counts towards `maxBytes`. `Infinity` prevents the entry from being stored. */
   readonly bytes?: number | undefined;
@@ -475,6 +477,7 @@ function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: Lo
     groups: result.groups ?? noGroups,
     scope,
     ...(result.sources !== undefined && { sources: result.sources }),
+    ...(result.dependentTtlMs !== undefined && { dependentTtlMs: result.dependentTtlMs }),
     ...(result.bytes !== undefined && { bytes: result.bytes }),
   };
   return result.kind === 'value' ? { kind: 'value', value: result.value, ...facts } : { kind: 'absence', ...facts };

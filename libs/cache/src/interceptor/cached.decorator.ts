@@ -88,7 +88,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
   readonly groups?: readonly string[] | ((params: RouteParams, query: RouteQuery) => readonly string[]);
   /**
    * The time after which an entry expires even if it was not invalidated. It ranges from 1 to 86,400,000, and is capped
-   * by the module's `maxTtlMs`. Default: the module's `ttlMs`.
+   * by the module's `maxTtlMs`. Default: the module's `ttlMs`, or the shortest `ttlMs` of the
+   * {@link CoherentCache.wrap} calls that the handler has used, if that is shorter.
    *
    * If the cache follows a database, setting this option also allows inputs other than tables, such as the current
    * time, to be stale for this long.

@@ -23,6 +23,7 @@ export class OuterSteps {
   readonly scope: LoadScope;
   readonly approval: Approval = { waiting: [] };
   private sources: Sources | undefined;
+  private inheritedTtlMs: number | undefined;
   private loaded: { readonly key: CacheKey; readonly entry: Entry<Payload> } | undefined;
   private hasLoaded = false;
 
@@ -33,12 +34,14 @@ export class OuterSteps {
   /** A wrapper runs on hits too and cannot replace the arguments, so the entry does not depend on its reads. */
   reachedWrapper(): void {
     this.sources = new Map(this.scope.sources);
+    this.inheritedTtlMs = this.scope.inheritedTtlMs;
   }
 
-  /** Adds the groups and sources to the load that the calling code belongs to. */
+  /** Adds the groups, the sources and their lifetime to the load that the calling code belongs to. */
   contributeTo(key: CacheKey): void {
     this.hasLoaded = true;
     inheritSources(this.runtime, this.sources);
+    currentLoad()?.inheritTtl(this.inheritedTtlMs);
     currentLoad()?.groups.push(...this.scope.groups, ...(lateGroups.get(this.runtime)?.touch(key) ?? []));
   }
 

@@ -138,6 +138,21 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
     expect(cache.stats()).toMatchObject({ misses: 1, keys: [] });
   });
 
+  it('inherits the ttlMs of a wrap in a pipe, but not of one in the wrapper', async () => {
+    const wrapFor = (ttlMs: number): Promise<number> => shop.cache.wrap(`rates/${ttlMs}`, () => 1, { keep: { ttlMs } });
+    const toys = toysWith(
+      (method, name) => wrapFor(1).then(() => method(name)),
+      async () => [],
+    );
+    const shop = await start({ ...toys, cache: { ttlMs: 3_600_000 } }, (app) =>
+      app.useGlobalPipes({ transform: () => wrapFor(600_000) }),
+    );
+
+    await shop.get('/toys/tux');
+
+    expect(shop.cache.explain('toys/tux').freshForMs).toBeCloseTo(600_000, -5);
+  });
+
   it('does not keep the result of a method that outlives its wrapper', async () => {
     const gate = createGate();
     let result: unknown;

@@ -12,6 +12,8 @@ import { compareVersions, newerOf, type Version } from '../core/version.js';
 export class LoadScope {
   readonly groups: string[] = [];
   readonly sources = new Map<CacheKey, Source>();
+  /** The shortest `ttlMs` of the `wrap` calls that the load has used. */
+  inheritedTtlMs: number | undefined;
   private oldest: Version | undefined;
 
   /**
@@ -31,6 +33,10 @@ export class LoadScope {
   /** Adds invalidation tags (`groups`) to the value being loaded. It also inherits those of entries that it reads. */
   add(groups: readonly CacheKey[]): void {
     for (const group of groups) this.groups.push(nameOf(group));
+  }
+
+  inheritTtl(ttlMs: number | undefined): void {
+    if ((ttlMs ?? Infinity) < (this.inheritedTtlMs ?? Infinity)) this.inheritedTtlMs = ttlMs;
   }
 
   /** Records that the value being loaded depends on a cached entry, with that entry's version and invalidation tags. */

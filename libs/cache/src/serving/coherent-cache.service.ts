@@ -100,6 +100,9 @@ export class CoherentCache {
    * {@link absent} instead, and this method returns the value inside, or `undefined` for an absence. In all other
    * respects, including the errors, this method behaves like {@link CoherentCache.fetch}.
    *
+   * A route or an outer `wrap` without its own `ttlMs` lives at most the shortest `keep.ttlMs` of the calls that it has
+   * used, counted from when it is stored.
+   *
    * If the cache follows PostgreSQL, the result reflects every transaction that committed before the call, and these
    * rules apply:
    *

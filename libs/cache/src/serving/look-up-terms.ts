@@ -62,3 +62,11 @@ export interface LookUp extends DatabaseTerms {
   /** @internal True if a value that cannot be copied may be stored in its JSON form. Only the interceptor sets this. */
   readonly mayKeepJson?: boolean | undefined;
 }
+
+/**
+ * Returns the `ttlMs` that a read passes on to the loads that use its result. A call's own `ttlMs` replaces the one that
+ * its load has inherited. That of a route describes only the response.
+ */
+export function dependentTtlOf(how: LookUp, inheritedTtlMs?: number): number | undefined {
+  return (how.routeOptions === undefined ? how.keep?.ttlMs : undefined) ?? inheritedTtlMs;
+}

@@ -26,6 +26,7 @@ export function beginNestedRead(runtime: CacheRuntime, key: CacheKey): EndRead |
   return (entry) => {
     if (entry === undefined) return add(load, target, { readAt, value: noValue });
     innermost.read(runtime, entry);
+    innermost.inheritTtl(entry.dependentTtlMs);
     add(load, target, { readAt, value: entry.kind === 'value' ? entry.value.fingerprint : {} });
     // The entry was current when this read began, so its own reads count from then at the earliest.
     for (const [source, read] of entry.sources ?? [])

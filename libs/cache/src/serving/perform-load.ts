@@ -1,5 +1,5 @@
 import { nameOf, type CacheKey } from '../core/cache-key.js';
-import type { LoadResult } from '../core/coherent-cache.js';
+import type { LoadResult, RetentionOptions } from '../core/coherent-cache.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, LoadScope, runLoad } from './call-context.js';
@@ -9,7 +9,7 @@ import { UncopyableError } from './response/copy.js';
 import type { Payload } from './response/payload.js';
 import { toResult } from './load-result.js';
 import type { Loaded } from './loaded.js';
-import type { LookUp } from './look-up-terms.js';
+import { dependentTtlOf, type LookUp } from './look-up-terms.js';
 
 export type PerformedLoad = LoadResult<Payload> & { readonly isUncacheable?: boolean };
 
@@ -43,7 +43,15 @@ export async function performLoad(
   const loaded = tracked === undefined ? await run() : tracked.loaded;
   const groups = [...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
   try {
-    const result = toResult(runtime, key, loaded, { ...how, groups, sources: scope.sources });
+    const result = {
+      ...toResult(runtime, key, loaded, {
+        ...how,
+        keep: retentionOf(runtime, how, scope),
+        groups,
+        sources: scope.sources,
+      }),
+      dependentTtlMs: dependentTtlOf(how, scope.inheritedTtlMs),
+    };
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
     const { readAt, isUncacheable, isPaused } = tracked;
     // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.
@@ -62,4 +70,18 @@ export async function performLoad(
     currentLoad()?.add(groupKeys(key, groups, loaded.groups));
     throw new UnshareableResponse('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
   }
+}
+
+/** Shortens the lifetime of an entry without its own `ttlMs` to the one that its load has inherited. */
+function retentionOf(
+  { config }: CacheRuntime,
+  { keep }: LookUp,
+  { inheritedTtlMs }: LoadScope,
+): RetentionOptions | undefined {
+  if (inheritedTtlMs === undefined || keep?.ttlMs !== undefined) return keep;
+  return {
+    ...keep,
+    ttlMs: Math.min(inheritedTtlMs, config.ttlMs),
+    negativeTtlMs: Math.min(inheritedTtlMs, keep?.negativeTtlMs ?? Infinity),
+  };
 }

@@ -32,7 +32,7 @@ import { type ReadRequest, type HitDecision, type Served, type Load, countHit } 
 import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
 import { loadInTime } from './load-in-time.js';
-import type { LookUp } from './look-up-terms.js';
+import { dependentTtlOf, type LookUp } from './look-up-terms.js';
 import { beginNestedRead, inheritSources, type EndRead } from './nested-reads.js';
 import { reasonOf, type OutcomeReason } from './past-requests.js';
 import type { PerformedLoad } from './perform-load.js';
@@ -120,6 +120,7 @@ export class ReadThrough implements Reader {
     const { runtime } = this;
     const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
     const outer = currentLoad();
+    outer?.inheritTtl(dependentTtlOf(how));
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
     const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
     const endRead = beginNestedRead(runtime, key);
@@ -326,6 +327,7 @@ export class ReadThrough implements Reader {
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       inheritSources(this.runtime, scope?.sources);
+      currentLoad()?.inheritTtl(dependentTtlOf(how, scope?.inheritedTtlMs));
       currentLoad()?.groups.push(...(scope?.groups.filter((name) => typeof name === 'string') ?? []));
       const now = scheduler.now();
       // Without the mode's confirmation, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
