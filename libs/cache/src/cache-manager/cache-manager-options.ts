@@ -29,8 +29,10 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  *
  * `get` finds the values of `set` and `CoherentCache.wrap`, and a route's response under the rules of
  * {@link CoherentCache.get}. If it misses outside a load, it removes this instance's responses under that key, so that
- * `if (await get(key)) await del(key)` leaves none behind. The store's iterator lists all fresh shared entries, those
- * of other callers too. `del` and `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get`
+ * `if (await get(key)) await del(key)` leaves none behind. The store's iterator lists this instance's fresh shared
+ * entries, those of other callers too.
+ *
+ * `del` and `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get`
  * always misses and `set` only removes the entry. A value that cannot be copied is never stored.
  *
  * You cannot put another Keyv store, such as Redis, behind this cache. An entry is valid only while the process that
@@ -52,6 +54,9 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * leader confirms it within `waitMs`, they throw `ChangeUnacknowledgedError`. A `set` that follows a miss may be part of a
  * read, so it resolves instead, and already when the leader has been unreachable for 2 s. Inside the load of a route or of
  * `CoherentCache.wrap`, such a `set` does not wait. An unconfirmed invalidation is sent once a leader is reachable.
+ *
+ * A `set` does not notify other instances if it follows a miss in the same run of a `@Cached` method, or of a function
+ * that was passed to `CoherentCache.wrap` or `fetch`. Each miss covers one `set`, and a run ends with its first result.
  *
  * If the cache follows PostgreSQL, `CACHE_MANAGER` does not return entries that depend on tables. Writes to tables do not
  * invalidate its values, and `set` and `del` affect only their own instance. Routes and `CoherentCache.wrap` therefore

@@ -101,6 +101,7 @@ export class CoherentKeyvStore {
   /** Yields the fresh shared entries, starting with the least recently used. */
   async *entries(): AsyncGenerator<[CacheKey, KeyvEnvelope], void> {
     const { runtime } = this.cache;
+    if (runtime.instances !== undefined) runtime.advice.localIterator();
     for (const [key] of [...runtime.state.values.entries()]) {
       const entry = hitUnder(runtime, key)?.entry;
       if (entry?.kind !== 'value') continue;

@@ -22,14 +22,14 @@ export class ContendedKeys {
     private readonly sets: AwaitedSets,
   ) {}
 
-  /** Call this after a `set` that follows a miss. */
-  loaded({ key, startedMs }: Read, { isCurrent }: { readonly isCurrent: boolean }): void {
+  /** Call this after a `set` that follows a miss. `isLocal` means that it has not notified other instances. */
+  loaded({ key, startedMs }: Read, { isCurrent, isLocal }: Readonly<Record<'isCurrent' | 'isLocal', boolean>>): void {
     const { state, scheduler, advice, instances } = this.runtime;
     const now = scheduler.now();
     const known = this.keys.peek(key);
     if (known !== undefined && startedMs > known.sinceMs) return void this.keys.delete(key);
     if (differingSetsOf(state.history, key) < differingSetsMin) return;
-    if (!isCurrent || instances !== undefined) advice.differingSets(key);
+    if (!isCurrent || (instances !== undefined && !isLocal)) advice.differingSets(key);
     if (!isCurrent)
       this.keys.set(key, { sinceMs: known?.sinceMs ?? now, loadMs: Math.max(known?.loadMs ?? 1, now - startedMs) });
   }

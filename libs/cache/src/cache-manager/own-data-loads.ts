@@ -5,6 +5,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { currentLoad, currentWrite } from '../serving/call-context.js';
 import { AwaitedSets } from './awaited-sets.js';
 import { ContendedKeys } from './contended-keys.js';
+import { DeclaredMisses } from './declared-misses.js';
 import type { NewValue } from './new-value.js';
 import { rememberRead, type Read } from './reads-in-context.js';
 import { StateAdvice } from './state-advice.js';
@@ -18,10 +19,12 @@ const byCache = new WeakMap<CacheRuntime, OwnDataLoads>();
 export class OwnDataLoads {
   readonly contended: ContendedKeys;
   private readonly sets: AwaitedSets;
+  private readonly declaredMisses = new DeclaredMisses();
   private readonly stateAdvice: StateAdvice;
 
   private constructor(private readonly runtime: CacheRuntime) {
     runtime.callers.needsContext = true;
+    runtime.callers.needsDeclaredReads = runtime.instances !== undefined;
     this.sets = new AwaitedSets(runtime.config.fillTimeoutMs);
     this.contended = new ContendedKeys(runtime, this.sets);
     this.stateAdvice = new StateAdvice(runtime);
@@ -44,6 +47,7 @@ export class OwnDataLoads {
   missed(key: CacheKey, reserved = this.reserve(key)): void {
     const miss = Object.assign(reserved, this.begin(key, 'miss'));
     this.sets.missed(miss);
+    this.declaredMisses.add(key);
     if (miss.readAt >= 0 && currentWrite(this.runtime) === undefined) this.stateAdvice.missed(key);
   }
 
@@ -77,8 +81,8 @@ export class OwnDataLoads {
   }
 
   /**
-   * Removes the differing copies on all instances, and stores the value unless it may predate a write. Resolves with
-   * whether it was stored.
+   * Removes the differing copies, and stores the value unless it may predate a write. Resolves with whether it was
+   * stored. The other instances are notified unless the `set` is known to be part of a read.
    */
   async set(value: NewValue): Promise<boolean> {
     const { state, scheduler, mode } = this.runtime;
@@ -98,11 +102,13 @@ export class OwnDataLoads {
     const extendsRun = followsRead && !origin.isOwn && !hasChanged(state.history, key, readAt);
     value.dropOtherCopies();
     if (extendsRun) this.sets.extendRun(key, { from: readAt, to: beginRead(state) });
-    mode.replaced(key, digest);
+    const isLocal = this.declaredMisses.take(key);
+    if (!isLocal) mode.replaced(key, digest);
     // Store the value before waiting for the other instances, so that a write that arrives during the wait removes it.
     const isStored = isCurrent && !mode.isHeldOff(key) && value.store();
     if (isStored) this.stateAdvice.stored(key, { value: value.given, expiresMs: value.expiresMs, followsRead });
-    if (read?.kind === 'miss' && readAt >= 0) this.contended.loaded(read, { isCurrent });
+    if (read?.kind === 'miss' && readAt >= 0) this.contended.loaded(read, { isCurrent, isLocal });
+    if (isLocal) return isStored;
 
     // A read must not fail for lack of a leader, and waiting for one could make a load exceed `fillTimeoutMs`.
     if (!followsRead) await mode.acknowledged();

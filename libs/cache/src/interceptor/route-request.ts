@@ -92,6 +92,11 @@ export class RouteRequest implements Exchange {
     return declaredCacheControl(this.call.context.getHandler());
   }
 
+  /** `@Cached` has no effect on other HTTP methods, so it declares nothing about them. */
+  get declaresRead(): boolean {
+    return this.runtime.callers.needsDeclaredReads && ['GET', 'HEAD'].includes(this.request.method);
+  }
+
   /** True if the interceptor is bound twice and this is the inner one, or if an outer interceptor is retrying. */
   get isPassedOn(): boolean {
     return this.call.context[passedOn] === true;
@@ -211,7 +216,7 @@ export class RouteRequest implements Exchange {
       if (!this.record.isSent) this.noteBypass('decorator');
     };
     const steps = new OuterSteps(this.runtime);
-    const call = new WrappedCall(options, {
+    const call = new WrappedCall(this, {
       serve: (method) => serve(method, steps),
       bypass,
       reachedWrapper: () => steps.reachedWrapper(),
@@ -258,8 +263,9 @@ export class RouteRequest implements Exchange {
       return next.handle();
     context[passedOn] = true;
     // `handlerResult` hides the wrappers of `versioned()` and `absent()` from inner interceptors. It costs an async
-    // context, so a route that has no such interceptor skips it.
-    const result = this.runtime.routesCachedInnermost.has(options) ? next.handle() : handlerResult(this, next);
+    // context, so a route that has no such interceptor skips it, unless it must declare its read.
+    const isPlain = this.runtime.routesCachedInnermost.has(options) && !this.declaresRead;
+    const result = isPlain ? next.handle() : handlerResult(this, next);
     return result.pipe(map((each) => this.unwrap(each)));
   }
 

@@ -24,9 +24,9 @@ import { nodeRequestOf } from './node-request.js';
 import { noteMiss, routeNameOf } from './request-key.js';
 import type { RequestState } from './request-state.js';
 import { learnVary } from './route-headers.js';
-import { HandlerCall } from './unwrapped-handler.js';
+import { HandlerCall, type CallingRequest } from './unwrapped-handler.js';
 
-export interface Exchange {
+export interface Exchange extends CallingRequest {
   readonly request: IncomingRequest;
   readonly response: unknown;
   readonly options: CachedOptions;
@@ -84,9 +84,9 @@ export async function runHandler(
  * `versioned()` or `absent()`, that wrapper is restored afterwards.
  */
 export function handlerResult(
-  { options }: Exchange,
+  exchange: Exchange,
   next: CallHandler,
-  call = new HandlerCall(options),
+  call = new HandlerCall(exchange),
 ): Observable<unknown> {
   return call.run(() => next.handle()).pipe(map((result: unknown) => call.rewrap(result)));
 }

@@ -90,6 +90,14 @@ export class CacheAdvice {
     );
   }
 
+  localIterator(): void {
+    this.once(
+      'iterator',
+      "The iterator of CACHE_MANAGER lists only this instance's entries, so deleting the listed keys can leave stale entries on other instances. " +
+        'Use keys of the form collection/name, and pass wholeCollection(collection) to CoherentCache.mutate',
+    );
+  }
+
   bridgeCreated(): void {
     if (++this.bridgeCount === 2)
       this.logger.warn(

@@ -117,6 +117,14 @@ export function currentScope<S extends object>(test: (scope: object) => scope is
   return openFrames === 0 ? undefined : (find(test)?.scope as S | undefined);
 }
 
+/** Works like `currentScope`, but returns all such operations. */
+export function currentScopes(test: (scope: object) => boolean): ReadonlySet<object> {
+  const scopes = new Set<object>();
+  for (let frame = find(test); frame !== undefined; frame = frame.outer)
+    if (!frame.isOver && test(frame.scope)) scopes.add(frame.scope);
+  return scopes;
+}
+
 export function currentLoad(): LoadScope | undefined {
   return currentScope((scope) => scope instanceof LoadScope);
 }

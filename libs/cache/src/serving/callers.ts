@@ -27,6 +27,8 @@ export class Callers {
   needsContext = false;
   /** Whether `get` can find the response of a route, so that it must know which requests are in flight. */
   needsRequests = false;
+  /** Whether cached methods and `wrap` functions run in `runDeclaredRead`. Only a bridge across instances needs that. */
+  needsDeclaredReads = false;
   private inFlight: Caller[] = [];
   private pruneAt = 0;
 

@@ -11,6 +11,7 @@ import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, runWrite } from './call-context.js';
+import { runDeclaredRead } from './declared-read.js';
 import { readDirectly, removeWithheld, responsesUnder } from './direct-read.js';
 import { explain } from './explain.js';
 import { everything } from './group-keys.js';
@@ -80,14 +81,17 @@ export class CoherentCache {
   async fetch<T>(name: string, load: Load<T>, how: LookUp = {}): Promise<T | undefined> {
     const key = name as CacheKey;
     usableKey(baseOf(key));
+    const read: Load<T> = this.runtime.callers.needsDeclaredReads
+      ? (signal) => runDeclaredRead(() => load(signal))
+      : load;
     try {
-      const { entry } = await this.readThrough.lookUp(storedKeyOf(key), load, how);
+      const { entry } = await this.readThrough.lookUp(storedKeyOf(key), read, how);
       return valueOf<T>(entry);
     } catch (error) {
       if (!(error instanceof UnshareableResponse)) throw error;
-      if (error.request === load) return error.result as T;
+      if (error.request === read) return error.result as T;
       // This call shared another caller's load, but that result cannot be shared. It therefore runs its own load.
-      const own = await load(new AbortController().signal);
+      const own = await read(new AbortController().signal);
       return own.absent === true ? undefined : own.value;
     }
   }
