@@ -7,7 +7,7 @@ import {
 } from '@nestjs/common/constants.js';
 import { ApplicationConfig, DiscoveryService, MetadataScanner, ModulesContainer } from '@nestjs/core';
 
-import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
+import { AutomaticInterceptor, innermostInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cachedMetadata, type CachedOptions } from '../interceptor/cached.decorator.js';
 import { isWrapped } from '../interceptor/route-identity.js';
@@ -165,6 +165,7 @@ export class RouteSurvey {
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, controller),
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, handler),
     ].flatMap((step): unknown[] => {
+      if (step === innermostInterceptor) return [];
       if (step !== AutomaticInterceptor) return [step];
       return options !== undefined && automatic?.onlyRoutes?.has(options) === true ? [automatic] : [];
     });
@@ -207,13 +208,19 @@ export function sentByDecorator(handler: object): readonly string[] {
     .map(([name]) => name);
 }
 
+/** Names the interceptors of the controller and of the handler in the order in which they run, without the cache's. */
+export function ownInterceptorsOf({ controller, handler }: CachedRoute): readonly string[] {
+  const found = [controller, handler].flatMap((target) => bound(INTERCEPTORS_METADATA, target));
+  return steps('interceptor', 'on the route', found).map(({ name }) => name);
+}
+
 function steps(
   kind: SkippedStep['kind'],
   where: SkippedStep['where'],
   found: readonly unknown[],
 ): readonly SkippedStep[] {
   return found
-    .filter((step) => step !== AutomaticInterceptor && !isCache(step))
+    .filter((step) => step !== AutomaticInterceptor && step !== innermostInterceptor && !isCache(step))
     .map((step) => ({ kind, where, name: nameOf(step) }));
 }
 

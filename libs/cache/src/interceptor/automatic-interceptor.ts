@@ -11,3 +11,16 @@ export class AutomaticInterceptor implements NestInterceptor {
     return next.handle();
   }
 }
+
+/** The lookup that each request has postponed until it has passed its route's interceptors. */
+export const postponedLookUps = new WeakMap<ExecutionContext, (handler: CallHandler) => Observable<unknown>>();
+
+/** `AutomaticBinding` adds this after the interceptors of a public route. It does nothing in other applications. */
+export const innermostInterceptor: NestInterceptor = {
+  intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {
+    const lookUp = postponedLookUps.get(context);
+    // An interceptor that retries wants a new result.
+    postponedLookUps.delete(context);
+    return lookUp === undefined ? next.handle() : lookUp(next);
+  },
+};

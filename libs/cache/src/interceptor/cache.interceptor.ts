@@ -14,13 +14,14 @@ import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/ins
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
 import { LanguageResolver } from '../integrations/nestjs-i18n.js';
 import { isWrapped } from './route-identity.js';
-import { RouteRequest, type InterceptedCall } from './route-request.js';
+import { RouteRequest, type InterceptedCall, type ServeInside } from './route-request.js';
 
 /**
  * Serves GET and HEAD requests for {@link Cached} routes from the {@link CoherentCache}. It runs after the guards, and
  * does not affect other routes. Bind it to a handler, to a controller or globally. It is safe to bind it more than
  * once. If the bindings belong to different caches, the one closest to the handler serves the route. A cache that
- * follows a database binds it automatically.
+ * follows a database binds it automatically, before the interceptors of the controller and the handler. On a route with
+ * `public: true`, the automatic binding comes after them, so that they run on hits too.
  *
  * A hit repeats the body, the status, the headers and the redirect that the handler and the interceptors after this one
  * produced. Bodies such as `null`, `''`, dates and buffers are sent exactly as they would be without the cache. A hit
@@ -103,10 +104,9 @@ export class CacheInterceptor implements NestInterceptor {
     const controller = context.getClass();
     if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(controller)) return next.handle();
     const call = { context, next, options, controller };
-    if (isWrapped(call))
-      return this.cachedRouteRequest(call).passWrappers((method, outerSteps) =>
-        this.serveCachedRoute({ ...call, next: method, outerSteps }),
-      );
+    if (isWrapped(call)) return this.cachedRouteRequest(call).passWrappers(this.servingCachedRoute(call));
+    if (this.onlyRoutes !== undefined && this.cache.runtime.routesBehindInterceptors.get(options)?.includes(controller))
+      return this.cachedRouteRequest(call).passInterceptors(this.servingCachedRoute(call));
     const language = (this.earlyLanguageResolver ??= new LanguageResolver(
       this.nestApplicationConfig?.getGlobalInterceptors() ?? [],
     ));
@@ -119,6 +119,10 @@ export class CacheInterceptor implements NestInterceptor {
   private cachedRouteRequest(call: InterceptedCall): RouteRequest {
     const { runtime } = this.cache;
     return new RouteRequest(runtime, this.inspectedApplication ?? runtime, this.adapterHost.httpAdapter, call);
+  }
+
+  private servingCachedRoute(call: InterceptedCall): ServeInside {
+    return (next, outerSteps) => this.serveCachedRoute({ ...call, next, outerSteps });
   }
 
   private serveCachedRoute(call: InterceptedCall): Observable<unknown> {

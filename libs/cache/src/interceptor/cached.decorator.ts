@@ -107,6 +107,7 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    *
    * The option is ignored if the handler sets headers or a status, because a load in the background has no response to
    * set them on. It is also ignored if a decorator above `@Cached` wraps the method, because that load would outlive it.
+   * The same applies to the interceptors of a public route to which {@link CacheInterceptor} is bound automatically.
    */
   readonly staleWhileRevalidateMs?: number;
   /**

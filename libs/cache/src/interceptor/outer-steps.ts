@@ -16,8 +16,9 @@ const approvalMsMax = 1_000;
 const lateGroups = new WeakMap<CacheRuntime, LruSlots<CacheKey, readonly string[]>>();
 
 /**
- * The inner interceptors, pipes and wrappers of one request for a wrapped route. They run outside the load, but can
- * still name its groups, supply its arguments from other entries, and forbid storing its result.
+ * The inner interceptors, pipes and wrappers of one request for a wrapped route, or the interceptors of a public route
+ * with automatic binding. They run outside the load, but can still name its groups, supply its arguments from other
+ * entries, and forbid storing its result.
  */
 export class OuterSteps {
   readonly scope: LoadScope;
@@ -32,7 +33,7 @@ export class OuterSteps {
   }
 
   /** A wrapper runs on hits too and cannot replace the arguments, so the entry does not depend on its reads. */
-  reachedWrapper(): void {
+  reachedHandler(): void {
     this.sources = new Map(this.scope.sources);
     this.inheritedTtlMs = this.scope.inheritedTtlMs;
   }

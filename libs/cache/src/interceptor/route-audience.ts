@@ -24,8 +24,9 @@ export function audienceOf(
   const hasGuards = [controller, handlerOf(options)?.handler ?? {}].some((each) =>
     Reflect.hasMetadata(GUARDS_METADATA, each),
   );
+  const hasOuterSteps = isWrapped(route) || runtime.routesBehindInterceptors.has(options);
   // `get` cannot run the route's checks, and a global guard may have admitted the request only for its credentials.
-  if (hasGuards || isWrapped(route) || identityIn(request, {}) !== undefined) return noCaller;
+  if (hasGuards || hasOuterSteps || identityIn(request, {}) !== undefined) return noCaller;
   const isGeneric = headerKeyOf(runtime, options)
     .headersOf(request)
     .every(([name]) => genericHeaders.includes(name));

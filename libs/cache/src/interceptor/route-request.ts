@@ -14,6 +14,7 @@ import type { LookUp, Served } from '../serving/read-through.js';
 import { ResponseRecord } from '../serving/response/cached-response.js';
 import type { Exposure } from '../serving/response/representation.js';
 import { UnshareableResponse, unshareableReasons, whyUnshareable } from '../serving/response/unshareable-response.js';
+import { postponedLookUps } from './automatic-interceptor.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { logBypass, logDecision } from './decision-log.js';
 import { declaredCacheControl } from './declared-headers.js';
@@ -51,9 +52,11 @@ const errorOwners = new WeakMap<object, RouteRequest>();
 export interface InterceptedCall extends Route {
   readonly context: ExecutionContext & { [passedOn]?: true };
   readonly next: CallHandler;
-  /** Present if `next` is the method itself, and the result goes to the decorators that wrap it. */
+  /** Present if the lookup happens inside the route's wrappers or interceptors, which receive its result. */
   readonly outerSteps?: OuterSteps;
 }
+
+export type ServeInside = (next: CallHandler, outerSteps: OuterSteps) => Observable<unknown>;
 
 /** One request for a cached route, with the steps that `CacheInterceptor` can take for it. */
 export class RouteRequest implements Exchange {
@@ -207,20 +210,38 @@ export class RouteRequest implements Exchange {
   }
 
   /** Runs everything above `@Cached` as if there were no cache, and calls `serve` in place of the method. */
-  passWrappers(serve: (method: CallHandler, outerSteps: OuterSteps) => Observable<unknown>): Observable<unknown> {
+  passWrappers(serve: ServeInside): Observable<unknown> {
     if (this.isPassedOn) return this.passOn();
-    const { context, next, options } = this.call;
-    context[passedOn] = true;
     const bypass = (problem: string | undefined): void => {
-      if (problem !== undefined) this.runtime.advice.unsuitableWrapper(routeNameOf(options), problem);
+      if (problem !== undefined) this.runtime.advice.unsuitableWrapper(routeNameOf(this.options), problem);
       if (!this.record.isSent) this.noteBypass('decorator');
     };
     const steps = new OuterSteps(this.runtime);
     const call = new WrappedCall(this, {
       serve: (method) => serve(method, steps),
       bypass,
-      reachedWrapper: () => steps.reachedWrapper(),
+      reachedWrapper: () => steps.reachedHandler(),
     });
+    return this.passOuterSteps(steps, call);
+  }
+
+  /** Runs the route's other interceptors as if there were no cache, and calls `serve` in place of pipes and handler. */
+  passInterceptors(serve: ServeInside): Observable<unknown> {
+    if (this.isPassedOn) return this.passOn();
+    const steps = new OuterSteps(this.runtime);
+    const call = new HandlerCall(this);
+    postponedLookUps.set(this.call.context, (handler) => {
+      // This attempt has ended without reaching the handler, so the call belongs to a retry.
+      if (steps.approval.isGiven !== undefined) return handler.handle();
+      steps.reachedHandler();
+      return serve({ handle: () => handlerResult(this, handler) }, steps).pipe(map((each) => call.unwrap(each)));
+    });
+    return this.passOuterSteps(steps, call);
+  }
+
+  private passOuterSteps(steps: OuterSteps, call: HandlerCall): Observable<unknown> {
+    const { context, next } = this.call;
+    context[passedOn] = true;
     const isShareable = this.watchResponse();
     const discard = (): void => steps.settle(() => false);
     return observeIn(steps.scope, () => handlerResult(this, next, call)).pipe(

@@ -119,7 +119,7 @@ function reasonInState(
   if (state.hasNewCookie()) return 'set-cookie';
   const locals = state.changedLocals(config.ignoreLocals);
   if (locals.length === 0) return undefined;
-  advice.changedLocals(routeNameOf(options), locals);
+  advice.changedLocals(options, routeNameOf(options), locals);
   return 'locals';
 }
 

@@ -3,8 +3,8 @@ import { INTERCEPTORS_METADATA } from '@nestjs/common/constants.js';
 import { HttpAdapterHost, Reflector } from '@nestjs/core';
 
 import { bound } from '../fast-path/route-guards.js';
-import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
-import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
+import { ownInterceptorsOf, RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
+import { AutomaticInterceptor, innermostInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { isWrapped } from '../interceptor/route-identity.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -32,14 +32,26 @@ export class AutomaticBinding {
     for (const route of routes) {
       route.host?.addInjectable({ provide: AutomaticInterceptor, useValue: interceptor }, 'interceptor');
       prependInterceptor(route);
-      const skipped = survey
-        .stepsBefore(route)
-        .filter(({ kind, where }) => kind === 'interceptor' && where !== 'global');
-      if (skipped.length === 0 || isWrapped(route)) continue;
-      new Logger('CoherentCache').log(
-        `${route.name} is cached with the output of these interceptors, which do not run on a hit: ${skipped.map(({ name }) => name).join(', ')}. To run an interceptor on hits too, list CacheInterceptor after it in @UseInterceptors`,
-      );
+      const others = ownInterceptorsOf(route);
+      if (others.length === 0 || isWrapped(route)) continue;
+      if (route.options.public === true) this.lookUpAfter(others, route);
+      else
+        new Logger('CoherentCache').log(
+          `${route.name} is cached with the output of these interceptors, which do not run on a hit: ${others.join(', ')}. To run an interceptor on hits too, list CacheInterceptor after it in @UseInterceptors`,
+        );
     }
+  }
+
+  /**
+   * Lets the route's interceptors run on hits, because all users share its entry, and an interceptor may hide fields
+   * from some of them. The cache also stays first, so that it notices their calls of `dependsOn`.
+   */
+  private lookUpAfter(interceptors: readonly string[], { name, options, controller, handler }: CachedRoute): void {
+    const { routesBehindInterceptors, advice } = this.cache.runtime;
+    const others = bound(INTERCEPTORS_METADATA, handler).filter((step) => step !== innermostInterceptor);
+    Reflect.defineMetadata(INTERCEPTORS_METADATA, [...others, innermostInterceptor], handler);
+    routesBehindInterceptors.set(options, [...(routesBehindInterceptors.get(options) ?? []), controller]);
+    advice.interceptorsRunOnHits(options, name, interceptors);
   }
 }
 

@@ -13,6 +13,7 @@ const namesMax = 1000;
 /** The `@Cached` options object of a route, which also identifies the route. */
 interface Route {
   readonly vary?: readonly string[] | undefined;
+  readonly staleWhileRevalidateMs?: number | undefined;
 }
 
 /** Logs a warning for uses of the cache that are probably mistakes. Each warning is logged only once. */
@@ -25,6 +26,8 @@ export class CacheAdvice {
   private readonly collections = new Set<string>();
   private readonly given = new Set<string>();
   private readonly missCauses = new MissCauses();
+  /** For each route whose interceptors the automatic binding runs on hits, the sentences that end its warnings. */
+  private readonly bindingHints = new Map<Route | undefined, string>();
   private bridgeCount = 0;
 
   cached(key: CacheKey): void {
@@ -43,16 +46,29 @@ export class CacheAdvice {
     );
   }
 
-  uncopyable(key: CacheKey, { message }: UncopyableError): void {
+  interceptorsRunOnHits(options: Route, route: string, interceptors: readonly string[]): void {
+    const hint =
+      `. The interceptors of ${route} run on hits too, because it has public: true. ` +
+      `To cache their output instead, bind them with @UseInterceptors(CacheInterceptor, ${interceptors.join(', ')}), which is safe only if that output is the same for every caller`;
+    this.bindingHints.set(options, hint);
+    if ((options.staleWhileRevalidateMs ?? 0) > 0)
+      this.once(
+        `revalidation ${route}`,
+        `staleWhileRevalidateMs has no effect on ${route}, because a background load would outlive its interceptors${hint}`,
+      );
+  }
+
+  uncopyable(key: CacheKey, { message }: UncopyableError, options?: Route): void {
+    const hint = this.bindingHints.get(options) ?? '';
     const collection = collectionOf(key);
     this.once(
-      `uncopyable ${collection}`,
+      `uncopyable ${collection}${hint}`,
       `A value in the collection ${JSON.stringify(collection)} is not cached, because callers would share its state: ${message}. ` +
-        'Return plain data instead, for example with toJSON(), toObject() or a DTO',
+        `Return plain data instead, for example with toJSON(), toObject() or a DTO${hint}`,
     );
   }
 
-  changedLocals(route: string, locals: readonly string[]): void {
+  changedLocals(options: Route, route: string, locals: readonly string[]): void {
     const names = locals
       .slice(0, 10)
       .map((name) => JSON.stringify(name.slice(0, 100)))
@@ -61,7 +77,7 @@ export class CacheAdvice {
       `local ${route}`,
       `A response of ${route} was not cached, because ${names} changed while the handler ran. ` +
         'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
-        `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule`,
+        `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule${this.bindingHints.get(options) ?? ''}`,
     );
   }
 

@@ -43,6 +43,8 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, Inspe
   readonly routesCachedInnermost: Set<object>;
   /** The routes to which another cache is bound closer to the handler: their controllers, by `@Cached` options. */
   readonly routesOfOtherCaches: Map<object, readonly object[]>;
+  /** The public routes whose own interceptors run before the automatic binding's lookup, in the same form. */
+  readonly routesBehindInterceptors: Map<object, readonly object[]>;
   /**
    * The host name in the first request. Responses for that host are stored under the plain keys, and those for other
    * hosts under keys with a host suffix (see `keyForHost`).
@@ -72,6 +74,7 @@ export function createRuntime(
     misses: new WeakMap<object, Miss>(),
     routesCachedInnermost: new Set<object>(),
     routesOfOtherCaches: new Map<object, readonly object[]>(),
+    routesBehindInterceptors: new Map<object, readonly object[]>(),
     firstHost: undefined,
     hasSeveralHosts: false,
     callers: new Callers(),

@@ -66,7 +66,7 @@ export async function performLoad(
     };
   } catch (error) {
     if (!(error instanceof UncopyableError)) throw error;
-    advice.uncopyable(key, error);
+    advice.uncopyable(key, error, how.routeOptions);
     currentLoad()?.add(groupKeys(key, groups, loaded.groups));
     throw new UnshareableResponse('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
   }

@@ -1,0 +1,206 @@
+import 'reflect-metadata';
+
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import {
+  Controller,
+  ForbiddenException,
+  Get,
+  Req,
+  Scope,
+  UseInterceptors,
+  type NestInterceptor,
+  type Type,
+} from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { map, Observable, retry, tap } from 'rxjs';
+
+import * as library from '@quorumkit/cache';
+import * as postgres from '@quorumkit/cache/postgres';
+import { TestBed, until } from './test-bed.js';
+
+const { absent, Cached, cacheGroup, CacheInterceptor, CoherentCache, CoherentCacheModule } = library;
+type Interceptors = Parameters<typeof UseInterceptors>;
+type Handler = (request: { params: { name: string }; total?: number }) => unknown;
+
+class ByRole implements NestInterceptor {
+  intercept: NestInterceptor['intercept'] = (context, next) => {
+    const { authorization } = context.switchToHttp().getRequest().headers;
+    if (authorization === 'banned') throw new ForbiddenException();
+    return next.handle().pipe(tap((toy) => authorization === 'admin' || delete toy?.cost));
+  };
+}
+
+function toys({
+  onClass = [ByRole] as Interceptors,
+  onMethod = [] as Interceptors,
+  scope = Scope.DEFAULT,
+  options = {} as library.CachedOptions,
+  handler = (() => ({ cost: 4 })) as Handler,
+} = {}): Type {
+  @Controller({ path: 'toys', scope })
+  @UseInterceptors(...onClass)
+  class Toys {
+    @Get(':name') @UseInterceptors(...onMethod) @Cached({ public: true, ...options }) find(@Req() request: never) {
+      return handler(request);
+    }
+  }
+  return Toys;
+}
+
+(hasPostgres ? describe : describe.skip)('the interceptors of a public route with automatic binding', () => {
+  let server: TestServer;
+  let bed: TestBed;
+
+  beforeAll(async () => {
+    server = await startPostgres({ settings: ['fsync=off'] });
+  });
+  beforeEach(async () => {
+    bed = await TestBed.open({ ...library, ...postgres }, server);
+  });
+  afterEach(() => bed.close());
+  afterAll(() => server?.dispose());
+
+  describe.each(['express', 'fastify'])('on %s', (platform) => {
+    async function start(controllers: Type[], globals: NestInterceptor[] = []) {
+      const database = postgres.followPostgres(bed.url, { tables: 'all', install: true });
+      const root = {
+        module: class Root {},
+        imports: [CoherentCacheModule.forRoot({ database, metrics: false })],
+        controllers,
+      };
+      const warnings: string[] = [];
+      const warn = (line: string) => void warnings.push(line);
+      const options = { logger: { log: () => undefined, warn, error: warn } };
+      const app = await (platform === 'fastify'
+        ? NestFactory.create(root, new FastifyAdapter(), options)
+        : NestFactory.create(root, options));
+      bed.onClose(() => app.close());
+      await app.useGlobalInterceptors(...globals).listen(0, '127.0.0.1');
+      const url = await app.getUrl();
+      const get = async (authorization = 'admin', path = 'toys/tux') => {
+        const response = await fetch(`${url}/${path}`, { headers: { authorization } });
+        const body = await response.text();
+        return `${response.ok ? body : response.status}${/; hit/.test(response.headers.get('cache-status') ?? '') ? ' hit' : ''}`;
+      };
+      const warm = (path?: string) => until(async () => (await get('admin', path)).endsWith('hit'));
+      return { get, warm, warnings, cache: app.get(CoherentCache) };
+    }
+
+    it.each<[string, Parameters<typeof toys>[0]]>([
+      ['the controller', {}],
+      ['the handler', { onClass: [], onMethod: [ByRole] }],
+      ['a request-scoped controller', { scope: Scope.REQUEST }],
+      ['a route with a key', { options: { key: () => 'toys/tux', tables: [] } }],
+    ])('run on hits if they belong to %s, in each application', async (_, setup) => {
+      const controller = toys(setup);
+
+      for (const { get, warm, warnings } of [await start([controller]), await start([controller])]) {
+        await warm();
+
+        expect([await get('guest'), await get(), await get('banned')]).toEqual(['{} hit', '{"cost":4} hit', '403']);
+        expect(warnings).toEqual([]);
+      }
+    });
+
+    it('run on hits in a controller that inherits the handler from one without interceptors', async () => {
+      const Plain = toys({ onClass: [], options: { key: () => 'toys/tux' } });
+      @Controller('shop')
+      @UseInterceptors(ByRole)
+      class Shop extends Plain {}
+      const { get, warm } = await start([Plain, Shop]);
+
+      await Promise.all([warm(), warm('shop/tux')]);
+
+      expect([await get('guest', 'shop/tux'), await get('guest')]).toEqual(['{} hit', '{"cost":4} hit']);
+    });
+
+    it('run for each request that shares a load', async () => {
+      const handler = () => until(() => shop.cache.stats().collapsed > 0).then(() => ({ cost: 4 }));
+      const shop = await start([toys({ handler })]);
+
+      expect(await Promise.all([shop.get('guest'), shop.get()])).toEqual(['{}', '{"cost":4}']);
+    });
+
+    it('are skipped on hits after an explicit binding', async () => {
+      const { get, warm } = await start([toys({ onClass: [CacheInterceptor, ByRole] })]);
+
+      await warm();
+
+      expect(await get('guest')).toBe('{"cost":4} hit');
+    });
+
+    it('leave the fast path to a route that has none', async () => {
+      const controller = toys({ onClass: [], options: { fastPath: true } });
+      const { warm, cache } = await start([controller]);
+
+      await warm();
+
+      expect([cache.runtime.routesCachedInnermost.size, cache.runtime.routesBehindInterceptors.size]).toEqual([1, 0]);
+    });
+
+    it.each(['a group before', 'a group after', 'a key', 'a table'])('make the entry depend on %s', async (input) => {
+      let version = 1;
+      const naming: NestInterceptor = {
+        async intercept(_, next) {
+          shop.cache.dependsOn('a group before');
+          await shop.cache.wrap('makers/7', () => 'Acme', { tables: [] });
+          await bed.read('select name from users');
+          return next.handle().pipe(tap(() => shop.cache.dependsOn('a group after')));
+        },
+      };
+      const handler = () => bed.read('select price from toys').then(() => version);
+      const shop = await start([toys({ onClass: [naming], handler })]);
+      await shop.warm();
+
+      version = 2;
+      if (input === 'a table') await bed.sql("update users set name = 'Bob'");
+      else shop.cache.invalidate(input === 'a key' ? 'makers/7' : cacheGroup(input));
+
+      expect(await shop.get()).toBe('2');
+    });
+
+    it('pass an absence on as 404, also in the retry of a global interceptor', async () => {
+      let failures = 1;
+      const flaky: NestInterceptor = {
+        intercept: (_, next) =>
+          failures-- > 0 ? Promise.reject(new Error()) : next.handle().pipe(map((data) => ({ data }))),
+      };
+      const retrying: NestInterceptor = {
+        intercept: (_, next) => (failures > 0 ? next.handle().pipe(retry(1)) : next.handle()),
+      };
+      const { get, warm } = await start([toys({ onClass: [flaky], handler: () => absent() })], [retrying]);
+
+      expect([await get(), await warm().then(() => get())]).toEqual(['404', '404 hit']);
+    });
+
+    it("may continue one request in another's async context", async () => {
+      const queue: (() => void)[] = [];
+      const inPairs: NestInterceptor = {
+        intercept: (_, next) =>
+          new Observable((subscriber) => {
+            if (queue.push(() => next.handle().subscribe(subscriber)) === 2) for (const run of queue.splice(0)) run();
+          }),
+      };
+      const { get } = await start([toys({ onClass: [inPairs], handler: ({ params }) => params.name })]);
+      const readBoth = () => Promise.all([get('admin', 'toys/tux'), get('admin', 'toys/fox')]);
+
+      expect([...(await readBoth()), ...(await readBoth())]).toEqual(['tux', 'fox', 'tux hit', 'fox hit']);
+    });
+
+    it.each<[string, Parameters<typeof toys>[0]]>([
+      ['has private state', { handler: () => ({ cost: new WeakMap() }) }],
+      ['"request.total" changed', { handler: (request) => ({ cost: (request.total = 4) }) }],
+      ['staleWhileRevalidateMs has no effect', { options: { staleWhileRevalidateMs: 1_000 } }],
+    ])('are named in the warning "%s"', async (problem, setup) => {
+      const { get, warnings } = await start([toys(setup)]);
+
+      await get();
+      await get();
+
+      expect(warnings).toEqual([expect.stringContaining(problem)]);
+      expect(warnings[0]).toContain('@UseInterceptors(CacheInterceptor, ByRole), which is safe only if');
+    });
+  });
+});
