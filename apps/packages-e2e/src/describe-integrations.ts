@@ -53,17 +53,19 @@ export function describeBridge(
   });
 }
 
-/** Tests cached routes with the libraries that translate or trace them. */
+/** Tests cached routes with the libraries that translate them, trace them or load their data. */
 export function describeRouteLibraries(place: Place): void {
   let languages: Observations<
     Record<'cookie' | 'query' | 'wrapped' | 'get', unknown> & { profiles: Record<'cached' | 'uncached', string[]> }
   >;
   let traces: Observations<unknown>;
+  let documents: Observations<unknown>;
   let application: string;
   const installed = installAhead(async () => {
     application = join(place().parent, 'integrations');
     const packages = [
       ...['nestjs-i18n@10.8.5', 'nestjs-otel@8.1.1', '@sentry/nestjs@11.21.0'],
+      ...['mongoose@9.13.7', 'mongoose8@npm:mongoose@8.24.15'],
       // A copy of this API records no spans if it is newer than the one that the parent's SDK uses.
       '@opentelemetry/api@1.9.1',
     ];
@@ -75,6 +77,7 @@ export function describeRouteLibraries(place: Place): void {
     await installed();
     languages = JSON.parse(await run(application, process.execPath, 'dist/languages.js'));
     traces = JSON.parse(await run(application, process.execPath, 'dist/traces.js'));
+    documents = JSON.parse(await run(application, process.execPath, 'dist/documents.js'));
   });
 
   describe.each(platforms)('on %s', (platform) => {
@@ -94,6 +97,13 @@ export function describeRouteLibraries(place: Place): void {
       });
       expect(profiles?.cached).toEqual(profiles?.uncached);
       expect(profiles?.cached).toEqual(expect.arrayContaining(['de Drachen', 'fr cerf-volant']));
+    });
+
+    it.each(['8', '9'])('caches the plain results of Mongoose %s on a traced route, but no documents', (version) => {
+      expect(documents[version]?.[platform]).toEqual({
+        cached: ['lean', 'toObject', 'dto'],
+        outlivesSet: { ofSameId: true, ofOtherId: false },
+      });
     });
 
     it.each(['@SentryTraced()', '@Span()'])('serves hits below %s, which traces every request', (decorator) => {

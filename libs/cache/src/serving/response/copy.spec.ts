@@ -128,3 +128,22 @@ describe('copyOf, the deep copy of a cached value', () => {
     expect(() => copyOf({ value })).toThrow(UncopyableError);
   });
 });
+
+it('does not copy a class that resembles ObjectId but keeps its ID private', () => {
+  const ids = new WeakMap<object, string>();
+  class ObjectId {
+    get _bsontype() {
+      return 'ObjectId';
+    }
+    toHexString() {
+      return ids.get(this);
+    }
+    getTimestamp() {
+      return new Date(0);
+    }
+  }
+  const id = new ObjectId();
+  ids.set(id, 'a'.repeat(24));
+
+  expect(() => copyOf({ id })).toThrow(UncopyableError);
+});

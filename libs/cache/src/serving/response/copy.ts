@@ -1,6 +1,8 @@
 import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
 
+import { hasSameObjectId, isMongooseDocument, isObjectIdPrototype } from '../../integrations/mongoose.js';
+
 /** The estimated memory of an object (`objectBytes`), and of one property or array element (`slotBytes`). */
 const objectBytes = 56;
 const slotBytes = 24;
@@ -17,6 +19,8 @@ interface Walk {
    * because it may be bound to the original.
    */
   within: string | undefined;
+  /** An `ObjectId` keeps a Mongoose document uncopyable. A copy would not track changes to its arrays for `save`. */
+  isInDocument: boolean;
   /** Whether the original is itself an unmodified copy. */
   readonly isOfCopy: boolean;
   bytes: number;
@@ -37,7 +41,7 @@ export function measuredCopyOf(
   value: unknown,
   { isOfCopy = false } = {},
 ): { readonly copy: unknown; readonly bytes: number } {
-  const walk: Walk = { known: new Map(), within: undefined, isOfCopy, bytes: 0 };
+  const walk: Walk = { known: new Map(), within: undefined, isInDocument: false, isOfCopy, bytes: 0 };
   return { copy: copied(value, walk), bytes: walk.bytes };
 }
 
@@ -57,7 +61,9 @@ function copied(value: unknown, walk: Walk): unknown {
     throw new UncopyableError(`${walk.within} holds a function`);
   if (typeof value !== 'object' || value === null) return value;
   const before = walk.known.get(value);
-  if (before !== undefined) return before;
+  // A document's `ObjectId` must be rejected even if it has already been copied outside the document.
+  if (before !== undefined && !(walk.isInDocument && isObjectIdPrototype(Object(Object.getPrototypeOf(value)))))
+    return before;
   walk.bytes += objectBytes;
   if (Array.isArray(value)) return copiedArray(value, walk);
   const prototype = Object.getPrototypeOf(value) as object | null;
@@ -150,13 +156,16 @@ function copiedNative(value: object, prototype: object, walk: Walk): object | un
 }
 
 function copiedInstance(value: object, prototype: object, walk: Walk): object {
-  const outer = walk.within;
+  const { within: outer, isInDocument } = walk;
   const within = outer ?? `an instance of ${(prototype as { constructor?: { name?: string } }).constructor?.name}`;
   if (value instanceof EventEmitter) throw new UncopyableError(`${within} is or holds an event emitter`);
-  if (hasPrivateState(prototype)) throw new UncopyableError(`${within} has private state`);
+  const seemsPrivate = hasPrivateState(prototype);
+  if (seemsPrivate && (isInDocument || !isObjectIdPrototype(prototype)))
+    throw new UncopyableError(`${within} has private state`);
   const copy = Object.create(prototype) as Record<PropertyKey, unknown>;
   walk.known.set(value, copy);
   walk.within = within;
+  walk.isInDocument ||= isMongooseDocument(value);
   for (const name of Reflect.ownKeys(value)) {
     const property = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
     if (!('value' in property)) throw new UncopyableError(`${within} has the accessor ${String(name)}`);
@@ -168,7 +177,10 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
       copy[name] = property.value;
     else Object.defineProperty(copy, name, property);
   }
+  if (seemsPrivate && !walk.isOfCopy && !hasSameObjectId(value, copy))
+    throw new UncopyableError(`${within} has private state`);
   walk.within = outer;
+  walk.isInDocument = isInDocument;
   return copy;
 }
 
