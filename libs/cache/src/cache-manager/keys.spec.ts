@@ -104,3 +104,14 @@ it("keeps a variant that is newer than the owner's value in a set", async () => 
 it('encodes keys as the instances of other releases do', () => {
   expect([key, 'toys:red fox'].map(entryKeyOf)).toEqual([key, '~keyv/toys:red%0020fox']);
 });
+
+it('stores no old value after so many other writes that the write of its key is forgotten', async () => {
+  const { cache, manager } = await start(inOneProcess);
+  await manager.get(key);
+
+  cache.invalidate(key);
+  for (let id = 1; id <= 20_000; id++) cache.invalidate(`toys/${id}`);
+  await manager.set(key, 10);
+
+  expect(cache.get(key)).toBeUndefined();
+});

@@ -262,6 +262,18 @@ describe('the fast path for short writes, in which other instances briefly stop 
     },
   );
 
+  it.each(['toys/Tux', 'toys/5f0c1b2e-7a3d-4c68-9b1e-2d4f6a8c0e13'] as const)(
+    'stops other instances from caching %s, which has several spellings',
+    async (key) => {
+      const { time, reader, begin } = await afterOneChange();
+      await Promise.all([begin(2, [key]), time.advance(3)]);
+
+      await reader.wrap(key, () => 11);
+
+      expect(reader.get(key)).toBeUndefined();
+    },
+  );
+
   it.each([
     [3, true],
     [25, false],

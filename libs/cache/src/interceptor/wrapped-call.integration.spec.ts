@@ -194,6 +194,40 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
     expect(new Set((await responses).map(({ body }) => body)).size).toBe(count);
   });
 
+  it('does not share a result while its wrapper is still running, however long that takes', async () => {
+    loads = 0;
+    const [hasLoaded, mayEnd] = [createGate(), createGate()];
+    const slowAtFirst: Wrapper = async (method, name) => {
+      const result = await method(name);
+      if (cache.stats().hits === 0) await (hasLoaded.open(), mayEnd.passed);
+      return result;
+    };
+    const { get, cache } = await start(toysWith(slowAtFirst, async () => ++loads));
+    const first = get('/toys/tux');
+    await hasLoaded.passed;
+
+    const second = await get('/toys/tux');
+    mayEnd.open();
+
+    expect([(await first).body, second.body]).toEqual(['1', '2']);
+  });
+
+  it('does not share a result that the wrapper has put into the session', async () => {
+    loads = 0;
+    let session: { token?: unknown };
+    const toys = toysWith(
+      async (method, name) => (session.token = await method(name)),
+      async () => ++loads,
+    );
+    const { get } = await start(toys, (app) =>
+      app.useGlobalGuards({
+        canActivate: (context) => Boolean((session = context.switchToHttp().getRequest().session = {})),
+      }),
+    );
+
+    expect([(await get('/toys/tux')).body, (await get('/toys/tux')).body]).toEqual(['1', '2']);
+  });
+
   it('caches an absence, which the wrapper sees as undefined', async () => {
     const seen: unknown[] = [];
     const { get } = await start(
