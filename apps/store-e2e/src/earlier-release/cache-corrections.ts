@@ -30,6 +30,7 @@ function isNoLongerStored(difference: Difference): boolean {
 type Changes = Readonly<Record<string, readonly [before: unknown, now: unknown]>>;
 
 const upTo050 = ['0.3.0', '0.4.0', '0.5.0'];
+const upTo060 = [...upTo050, '0.6.0'];
 
 /** Requires exactly these changes in the named scripts of `libs/cache/test/releases/interactions.ts`. */
 function changes(wrongResult: string, scripts: Readonly<Record<string, Changes>>, releases = upTo050): Correction[] {
@@ -240,8 +241,28 @@ const corrections: readonly Correction[] = [
     'an ID with leading zeros': invalidated,
     'an ID without hyphens': invalidated,
   }),
+  ...changes(
+    "A key from the application read a route's response.",
+    { "a key that names a route's entry": { wrap: [10, 'own value'] } },
+    upTo060,
+  ),
+  ...changes(
+    'A route outlived the ttlMs of its wrap.',
+    { 'a wrap with ttlMs in a route': { 'plain again': lostHit('10') } },
+    upTo060,
+  ),
   ...(hasPostgres
     ? [
+        ...changes(
+          'A guest received a field that an interceptor hides.',
+          { 'an interceptor on a public route with automatic binding': { guest: ['cost (hit)', 'hidden (hit)'] } },
+          upTo060,
+        ),
+        ...changes(
+          "Instances removed each other's tokens, and the responses that had used them.",
+          { 'a token in a cached route on two instances': { 'first again': ['3', '1 (hit)'], loads: [3, 2] } },
+          ['0.6.0'],
+        ),
         ...changes('A set after a miss left the old value on the other instances.', {
           'a miss, an update and a set on another instance': { 'first again': ['10', '11'], loads: [2, 3] },
         }),

@@ -8,6 +8,7 @@ import { APP_GUARD } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { LeaderModule } from '@quorumkit/leader';
 import { postgres } from '@quorumkit/leader/postgres';
+import { map } from 'rxjs';
 
 import { Cached, CacheInterceptor, type CachedOptions } from '../../src/index.js';
 import { acrossInstances } from '../../src/leader/index.js';
@@ -252,6 +253,24 @@ export const interactions: Readonly<Record<string, Script>> = {
     return found ?? manager.set(key, await load());
   }),
 
+  "a key that names a route's entry": async (session) => {
+    const { cache } = await open(session, { price: [[cached()], price] });
+    await session.read('route', 'price');
+    session.observe('wrap', { value: await cache.wrap(cache.stats().keys[0] as string, () => 'own value') });
+    await session.read('route again', 'price');
+  },
+  'a key with a line break': async (session) => {
+    const shop = await open(session, { page: [[], (it) => it.cache.wrap(`${key}\nnet`, () => it.price++)] });
+    await readAround(session, 'page', () => mutate(shop));
+  },
+  'a wrap with ttlMs in a route': async (session) => {
+    const rate: Handler = ({ cache }) => cache.wrap(key, () => 10, { keep: { ttlMs: 1 } });
+    await open(session, { plain: [[cached()], rate], lasting: [[cached({ ttlMs: 60_000 })], rate] });
+    for (const path of ['plain', 'lasting']) await session.read(path, path);
+    await sleep(10);
+    for (const path of ['plain', 'lasting']) await session.read(`${path} again`, path);
+  },
+
   'an ID in capitals': spelled('TUX', 'tux'),
   'an ID with leading zeros': spelled('007', '7'),
   'an ID without hyphens': spelled('5f0c1b2e7a3d4c689b1e2d4f6a8c0e13', '5f0c1b2e-7a3d-4c68-9b1e-2d4f6a8c0e13'),
@@ -278,19 +297,21 @@ function setBeforeUpdate(route: FollowedRoute): Script {
 }
 
 /** Two instances read through cache-aside code in turn. `load` receives the number of the load. */
-function onTwoInstances(load: (count: number) => number): Script {
+function onTwoInstances(load: (count: number) => number, decorators: MethodDecorator[] = []): Script {
   return async (session, url) => {
     let loads = 0;
     const start = () =>
       open(
         session,
-        { price: [[], async (shop) => cacheAside(shop, () => load(++loads))] },
+        { price: [decorators, async (shop) => cacheAside(shop, () => load(++loads))] },
         { module: { instances: acrossInstances() }, imports: [LeaderModule.forRoot({ engine: postgres(url) })] },
       );
     const [first, second] = [await start(), await start()];
-    for (const [action, { app }] of Object.entries({ first, second, 'first again': first })) {
+    for (const [action, { app, cache }] of Object.entries({ first, second, 'first again': first })) {
       session.connect(await app.getUrl());
       await session.read(action, 'price');
+      // A `set` inside a load does not wait for the other instances.
+      if (decorators.length > 0) await cache.acknowledged();
     }
     session.observe('loads', { value: loads });
   };
@@ -299,6 +320,24 @@ function onTwoInstances(load: (count: number) => number): Script {
 export const databaseInteractions: Readonly<Record<string, Script>> = {
   'equal values on two instances': onTwoInstances(() => 10),
   'a miss, an update and a set on another instance': onTwoInstances((count) => (count === 1 ? 10 : 11)),
+  'a token in a cached route on two instances': onTwoInstances((count) => count, [cached()]),
+
+  'an interceptor on a public route with automatic binding': async (session, url) => {
+    await openDatabase(session, url);
+    await openShop(session, {
+      module: { database: followPostgres(url, { tables: 'all', install: true }) },
+      cached: { public: true },
+      read: () => 'cost',
+      interceptors: [
+        {
+          intercept: (context, next) =>
+            next.handle().pipe(map((cost) => (context.switchToHttp().getRequest().user ? cost : 'hidden'))),
+        },
+      ],
+    });
+    await session.read('user', 'toys', { authorization: 'north ann' });
+    await session.read('guest', 'toys');
+  },
 
   'the bridge in a followed route': async (session, url) => {
     const { shop, update } = await follow(session, url, (load, readMakers) => [
