@@ -15,7 +15,7 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
     where: 'quick writer',
     description: 'The hold-off of a collection does not apply to its keys.',
     rule: 'A hold-off applies to the same keys as its invalidation.',
-    edits: [['hold-offs.js', ', wholeCollection(collectionOf(key))', '']],
+    edits: [['hold-offs.js', 'keysCovering(key)', 'keysCovering(key).slice(0, -1)']],
   },
   {
     name: 'holds-off-groups',
