@@ -85,7 +85,7 @@ function toys({
         return `${response.ok ? body : response.status}${/; hit/.test(response.headers.get('cache-status') ?? '') ? ' hit' : ''}`;
       };
       const warm = (path?: string) => until(async () => (await get('admin', path)).endsWith('hit'));
-      return { get, warm, warnings, cache: app.get(CoherentCache) };
+      return { url, get, warm, warnings, cache: app.get(CoherentCache) };
     }
 
     it.each<[string, Parameters<typeof toys>[0]]>([
@@ -159,6 +159,53 @@ function toys({
       else shop.cache.invalidate(input === 'a key' ? 'makers/7' : cacheGroup(input));
 
       expect(await shop.get()).toBe('2');
+    });
+
+    it('prevent caching behind a global interceptor if they leave a value on the request', async () => {
+      const counting: NestInterceptor = {
+        intercept(context, next) {
+          const request = context.switchToHttp().getRequest();
+          request.total = request.headers.authorization === 'admin' ? 2 : 1;
+          return next.handle();
+        },
+      };
+      const controller = toys({ onClass: [counting], handler: ({ total }) => total });
+      const { get, warnings } = await start([controller], [{ intercept: (_, next) => next.handle() }]);
+
+      expect([await get(), await get('guest')]).toEqual(['2', '1']);
+      expect(warnings).toEqual([expect.stringContaining('request.total')]);
+    });
+
+    it('prevent caching if they read the clock before the handler, unlike a global interceptor', async () => {
+      const clock: NestInterceptor = { intercept: (_, next) => bed.read('select now()').then(() => next.handle()) };
+      await (await start([toys()], [clock])).warm();
+      const own = await start([toys({ onClass: [clock] })]);
+
+      await own.get();
+
+      expect([await own.get(), own.warnings]).toEqual(['{"cost":4}', [expect.stringContaining('ttlMs')]]);
+    });
+
+    it.each([
+      ['x-trace', '1', 'no-cache', 'hit'],
+      ['expires', 'Fri, 01 Jan 2100 00:00:00 GMT', null, 'hit'],
+      ['cache-control', 'max-age=30', 'max-age=30', 'hit'],
+      ['cache-control', 'no-store', 'no-store', 'fwd=bypass'],
+      ['set-cookie', 'cart=1', 'private, no-cache', 'fwd=bypass'],
+    ])('may add a missing %s: %s after the handler', async (name, value, cacheControl, status) => {
+      const adding: NestInterceptor = {
+        intercept(context, next) {
+          const response = context.switchToHttp().getResponse();
+          return next.handle().pipe(tap(() => response.getHeader(name) ?? response.header(name, value)));
+        },
+      };
+      const { url, get } = await start([toys({ onClass: [adding] })]);
+      await get();
+
+      const response = await fetch(`${url}/toys/tux`);
+
+      expect([await response.text(), response.headers.get('cache-control')]).toEqual(['{"cost":4}', cacheControl]);
+      expect(response.headers.get('cache-status')).toContain(status);
     });
 
     it('pass an absence on as 404, also in the retry of a global interceptor', async () => {

@@ -36,7 +36,7 @@ export class HttpResponse {
     private readonly store: Pick<CacheStore, 'config' | 'scheduler'>,
     private readonly application: InspectedApplication,
     private readonly adapter: HttpServer,
-    private readonly exchange: Pick<Exchange, 'request' | 'response' | 'options'>,
+    private readonly exchange: Pick<Exchange, 'request' | 'response' | 'options' | 'defersCacheControl'>,
   ) {}
 
   /**
@@ -50,8 +50,8 @@ export class HttpResponse {
     const { scope = 'shared', vary } = this.exchange.options;
     const cacheControl = cacheControlFor(scope, own);
     // The default, `no-cache`, would override the application's `Expires` (RFC 9111 §5.2.2.4).
-    if (cacheControl !== own && (scope === 'private' || this.header('expires') === undefined))
-      this.setHeader('cache-control', cacheControl);
+    const isNeeded = cacheControl !== own && (scope === 'private' || this.header('expires') === undefined);
+    if (isNeeded && !this.exchange.defersCacheControl) this.setHeader('cache-control', cacheControl);
     if (vary === undefined || vary.length === 0) return cacheControl;
     const others = this.header('vary');
     this.setHeader('vary', others === undefined ? vary.join(', ') : mergedVary(others, vary.join(', ')));
@@ -74,7 +74,7 @@ export class HttpResponse {
   }
 
   /** Sets the headers for a response that is meant for one client. */
-  describeUnshared(because: UnshareableReason): void {
+  describeUnshared(because: UnshareableReason | 'decorator'): void {
     if (this.header('cache-control') === undefined) this.setHeader('cache-control', cacheControlOf('private'));
     this.describeBypass(because);
   }

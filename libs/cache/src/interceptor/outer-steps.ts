@@ -8,12 +8,21 @@ import { currentLoad, LoadScope } from '../serving/call-context.js';
 import { everything, groupKeys } from '../serving/group-keys.js';
 import { inheritSources } from '../serving/nested-reads.js';
 import type { Approval, Payload } from '../serving/response/payload.js';
+import type { RequestState } from './request-state.js';
 
 /** A request waits no longer for the wrappers of another, because they may in turn be waiting for it. */
 const approvalMsMax = 1_000;
 
 /** For each cache and key, the groups that were named only after the method had returned. */
 const lateGroups = new WeakMap<CacheRuntime, LruSlots<CacheKey, readonly string[]>>();
+
+/** The start of a public route's interceptors. They can pass inputs to the handler, so the load's checks cover them. */
+interface BeforeInterceptors {
+  /** The logical time. */
+  readonly tick: number;
+  /** Present if locals would be compared even if the route had no interceptors of its own. */
+  readonly state: RequestState | undefined;
+}
 
 /**
  * The inner interceptors, pipes and wrappers of one request for a wrapped route, or the interceptors of a public route
@@ -28,8 +37,16 @@ export class OuterSteps {
   private loaded: { readonly key: CacheKey; readonly entry: Entry<Payload> } | undefined;
   private hasLoaded = false;
 
-  constructor(private readonly runtime: CacheRuntime) {
+  constructor(
+    private readonly runtime: CacheRuntime,
+    readonly beforeInterceptors?: BeforeInterceptors,
+  ) {
     this.scope = new LoadScope(runtime, undefined, everything);
+  }
+
+  /** True if this request has loaded an entry that other requests must not use. */
+  get hasDiscarded(): boolean {
+    return this.loaded !== undefined && this.approval.isGiven === false;
   }
 
   /** A wrapper runs on hits too and cannot replace the arguments, so the entry does not depend on its reads. */

@@ -4,6 +4,7 @@ import { lastValueFrom, map, tap, type Observable } from 'rxjs';
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { RetentionOptions } from '../core/coherent-cache.js';
+import { nextTick } from '../core/recent-changes.js';
 import { arrivalOf } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { currentScope } from '../serving/call-context.js';
@@ -79,6 +80,7 @@ export class RouteRequest implements Exchange {
     this.request = http.getRequest<IncomingRequest>();
     this.response = http.getResponse<unknown>();
     this.options = call.options;
+    this.snapshot = call.outerSteps?.beforeInterceptors?.state;
     this.output = new HttpResponse(runtime, application, adapter, this);
   }
 
@@ -98,6 +100,10 @@ export class RouteRequest implements Exchange {
   /** `@Cached` has no effect on other HTTP methods, so it declares nothing about them. */
   get declaresRead(): boolean {
     return this.runtime.callers.needsDeclaredReads && ['GET', 'HEAD'].includes(this.request.method);
+  }
+
+  get defersCacheControl(): boolean {
+    return this.call.outerSteps?.beforeInterceptors !== undefined;
   }
 
   /** True if the interceptor is bound twice and this is the inner one, or if an outer interceptor is retrying. */
@@ -137,6 +143,7 @@ export class RouteRequest implements Exchange {
       miss: runtime.misses.get(nodeRequest),
       request: nodeRequest,
       since: arrivalOf(runtime, nodeRequest),
+      inputsSince: this.call.outerSteps?.beforeInterceptors?.tick,
       mayKeepJson: this.exposure !== 'value' && runtime.routesCachedInnermost.has(options),
       tables: options.tables,
       ignoreTables: options.ignoreTables,
@@ -228,7 +235,10 @@ export class RouteRequest implements Exchange {
   /** Runs the route's other interceptors as if there were no cache, and calls `serve` in place of pipes and handler. */
   passInterceptors(serve: ServeInside): Observable<unknown> {
     if (this.isPassedOn) return this.passOn();
-    const steps = new OuterSteps(this.runtime);
+    const steps = new OuterSteps(this.runtime, {
+      tick: nextTick(this.runtime.state.changes),
+      state: this.application.exposureOf(this.options, this.response) === 'value' ? this.state : undefined,
+    });
     const call = new HandlerCall(this);
     postponedLookUps.set(this.call.context, (handler) => {
       // This attempt has ended without reaching the handler, so the call belongs to a retry.
@@ -236,7 +246,12 @@ export class RouteRequest implements Exchange {
       steps.reachedHandler();
       return serve({ handle: () => handlerResult(this, handler) }, steps).pipe(map((each) => call.unwrap(each)));
     });
-    return this.passOuterSteps(steps, call);
+    const setHeaders = (): void => {
+      if (this.record.isSent) return;
+      if (steps.hasDiscarded) this.output.describeUnshared('decorator');
+      else this.output.setRouteHeaders();
+    };
+    return this.passOuterSteps(steps, call).pipe(tap({ next: setHeaders, error: setHeaders }));
   }
 
   private passOuterSteps(steps: OuterSteps, call: HandlerCall): Observable<unknown> {

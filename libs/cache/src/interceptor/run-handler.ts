@@ -35,6 +35,8 @@ export interface Exchange extends CallingRequest {
   readonly state: RequestState;
   /** The `Cache-Control` value from the route's `@Header`. */
   readonly declaredCacheControl: string | undefined;
+  /** True if the default of `Cache-Control` must wait for the route's interceptors, which may set their own lifetime. */
+  readonly defersCacheControl: boolean;
   /**
    * True if the request has already been served. The handler then runs only to refresh the entry, and has no response
    * on which to set a status or headers.

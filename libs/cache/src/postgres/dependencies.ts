@@ -28,6 +28,8 @@ export interface FinishedLoad {
   readonly mayMissStatements: boolean;
   /** The logical time assumed for reads that were not observed, such as those declared in the `tables` option. */
   readonly since: number;
+  /** When the interceptors of a public route began. They run before the load, but may pass it what they have read. */
+  readonly inputsSince: number | undefined;
   readonly declared: readonly string[] | undefined;
   /**
    * The tables that earlier loads of the route have read. This load may have used their rows without a query, if the
@@ -72,7 +74,8 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
     if (origin === 'own') for (const table of found.tables) ownTables.add(table);
     // Reading the clock or CACHE_MANAGER prevents caching only if the load itself does it and has no `ttlMs`. A guard may
     // read them, for example to check a session's expiry, because guards run on hits too.
-    const relevant = isOfLoad && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !needsTtl(blocker));
+    const isInput = isOfLoad || (origin === 'own' && read.startedAt > (load.inputsSince ?? Infinity));
+    const relevant = isInput && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !needsTtl(blocker));
     add({ tables: found.tables, blockers: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
   }
   if (load.scope.forgottenThrough > 0)

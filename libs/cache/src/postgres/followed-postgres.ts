@@ -137,6 +137,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       ...observed,
       ignored,
       hasTtl,
+      inputsSince: terms.inputsSince,
       declared: terms.tables,
       tablesOfRoute: route.tables,
       mayMissStatements: this.driver.mayMissStatements,

@@ -48,13 +48,15 @@ export class CacheAdvice {
 
   interceptorsRunOnHits(options: Route, route: string, interceptors: readonly string[]): void {
     const hint =
-      `. The interceptors of ${route} run on hits too, because it has public: true. ` +
-      `To cache their output instead, bind them with @UseInterceptors(CacheInterceptor, ${interceptors.join(', ')}), which is safe only if that output is the same for every caller`;
-    this.bindingHints.set(options, hint);
+      `The interceptors of ${route} run on hits too, because it has public: true. ` +
+      `To cache their output instead, bind them with @UseInterceptors(CacheInterceptor, ${interceptors.join(', ')}), which is safe only if that output is the same for every caller. ` +
+      'On a controller, that binding also caches the output of the interceptors of all its handlers';
+    this.logger.log(hint);
+    this.bindingHints.set(options, `. ${hint}`);
     if ((options.staleWhileRevalidateMs ?? 0) > 0)
       this.once(
         `revalidation ${route}`,
-        `staleWhileRevalidateMs has no effect on ${route}, because a background load would outlive its interceptors${hint}`,
+        `staleWhileRevalidateMs has no effect on ${route}, because a background load would outlive its interceptors. ${hint}`,
       );
   }
 

@@ -12,6 +12,8 @@ export interface TrackedTerms extends DatabaseTerms {
   readonly routeOptions?: RouteOptions | undefined;
   readonly request?: object | undefined;
   readonly since?: number | undefined;
+  /** @internal */
+  readonly inputsSince?: number | undefined;
   readonly route?: string | undefined;
 }
 

@@ -55,6 +55,8 @@ export interface LookUp extends DatabaseTerms {
    * @internal
    */
   readonly since?: number | undefined;
+  /** @internal The logical time from which the request's reads are inputs of the load. Only the interceptor sets this. */
+  readonly inputsSince?: number | undefined;
   /** @internal The name of the route, as `Controller.method`. Only the interceptor sets this. */
   readonly route?: string | undefined;
   /** @internal The route's `@Cached` options. Only the interceptor sets this. */
