@@ -111,7 +111,7 @@ export const inputScenarios: readonly Scenario[] = [
     },
     bugs: [
       ['postgres/sql/clock-reads.js', 'clockKeywords.has(keyword)', 'false'],
-      ['postgres/dependencies.js', 'isOfLoad && !load.hasTtl', '!load.hasTtl'],
+      ['postgres/dependencies.js', 'isInput && !load.hasTtl', '!load.hasTtl'],
     ],
   },
   {

@@ -20,6 +20,7 @@ export const bridgeOpenings: Readonly<Record<string, Opening>> = {
     steps: [
       cut(1, 15_000),
       count(1, 'around cache-aside', 2_000),
+      count(1, 'cache-aside in an interceptor', 2_000),
       wait(8_000),
       { ...count(1), withinMs: 500 },
       wait(500),

@@ -40,7 +40,8 @@ export const readPaths = [
   'around two wraps',
   'around get and wrap',
 ] as const;
-export type ReadPath = (typeof readPaths)[number];
+/** Only a directed opening reads in an interceptor. */
+export type ReadPath = (typeof readPaths)[number] | 'cache-aside in an interceptor';
 
 export const writePaths = ['set', 'get, then set', 'del', 'mutate', 'mutate the collection'] as const;
 export type WritePath = (typeof writePaths)[number];

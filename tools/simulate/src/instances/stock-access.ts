@@ -38,6 +38,12 @@ export async function readStock(application: Application, path: ReadPath, read: 
       return cache.wrap(key, query);
     case 'around cache-aside':
       return around(() => readStock(application, 'cache-aside', read));
+    case 'cache-aside in an interceptor': {
+      // Unlike a `wrap` function, this load is not a declared read, so its `set` notifies the other instances.
+      const load = async () => ({ value: await readStock(application, 'cache-aside', read).then(render) });
+      const { entry } = await cache.lookUp(`pages/${toy}, ${path}`, load);
+      return entry.kind === 'value' ? (entry.value.value as number) : query();
+    }
     case 'around wrap':
       return around(() => readStock(application, 'wrap', read));
     case 'around get':
