@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import {
   Controller,
   ForbiddenException,
@@ -13,12 +13,13 @@ import {
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import { map, Observable, retry, tap } from 'rxjs';
 
 import * as library from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
-import { TestBed, until } from './test-bed.js';
+import { withTestBed } from './test-bed-hooks.js';
+import { until, type TestBed } from './test-bed.js';
 
 const { absent, Cached, cacheGroup, CacheInterceptor, CoherentCache, CoherentCacheModule } = library;
 type Interceptors = Parameters<typeof UseInterceptors>;
@@ -50,17 +51,8 @@ function toys({
 }
 
 (hasPostgres ? describe : describe.skip)('the interceptors of a public route with automatic binding', () => {
-  let server: TestServer;
   let bed: TestBed;
-
-  beforeAll(async () => {
-    server = await startPostgres({ settings: ['fsync=off'] });
-  });
-  beforeEach(async () => {
-    bed = await TestBed.open({ ...library, ...postgres }, server);
-  });
-  afterEach(() => bed.close());
-  afterAll(() => server?.dispose());
+  withTestBed((opened) => (bed = opened));
 
   describe.each(['express', 'fastify'])('on %s', (platform) => {
     async function start(controllers: Type[], globals: NestInterceptor[] = []) {
