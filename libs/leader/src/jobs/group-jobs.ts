@@ -12,7 +12,7 @@ import { LeadershipOffers } from './placement/leadership-offer.js';
 import { ScheduleComparison } from './placement/schedule-comparison.js';
 import type { OwnerProbe } from './reports/owner-probe.js';
 import type { MemberReport, ReportChannel } from './reports/report-channel.js';
-import type { GroupExtension } from '../group/runtime/group-extension.js';
+import type { ActiveRun, GroupExtension, Workload } from '../group/runtime/group-extension.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
 import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry } from './core/job-record.js';
@@ -80,8 +80,9 @@ interface Started extends Pick<JobLinks, 'readEnd'> {
 /**
  * Manages a group's jobs on one replica: its copy of the job records, its own attempts, and a scheduler while it leads.
  */
-export class GroupJobs {
+export class GroupJobs implements Workload {
   readonly declarations = new JobDeclarations(() => this.replica()?.reluctance === 'stopping');
+  readonly activeRuns = new Set<ActiveRun>();
   private readonly ledger = new JobLedger();
   private readonly declared = this.declarations.recorded;
   private readonly observers: JobObserver[] = [];
@@ -145,6 +146,15 @@ export class GroupJobs {
     return this.ledger.coverage?.has.every((name) => current.has(name)) ?? true;
   }
 
+  get leaderJobs(): Workload['leaderJobs'] {
+    if (this.ledger.coverage === undefined) return 'unknown';
+    return this.hasJobsOfLeader ? 'declared' : 'missing';
+  }
+
+  get hasJobs(): boolean {
+    return this.declared.size + this.declarations.unrecorded.size > 0;
+  }
+
   /** The jobs that do not run, because the leader's code does not contain them. */
   get unassigned(): readonly string[] {
     return this.lists.unassigned();
@@ -185,6 +195,7 @@ export class GroupJobs {
     this.ledger.restore(undefined);
     return {
       state: replicatedJobs(this.ledger),
+      workload: this,
       calls: jobCalls({
         request: async (request, timeoutMs) => {
           if (this.options.acceptsCalls?.() === false) throw new JobRefusedError(request.job, 'noSecret');

@@ -97,7 +97,7 @@ export class GroupElection extends Election {
   }
 
   async transferLeadership(to?: string): Promise<void> {
-    await handOverLeadership(requireOpen(this.replica(), this.group), to);
+    await handOverLeadership(requireOpen(this.replica(), this.group), to, 'transfer');
   }
 
   async resign(reason = 'it was asked to resign'): Promise<void> {

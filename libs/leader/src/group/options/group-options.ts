@@ -100,6 +100,12 @@ export interface GroupOptions {
    * still votes, and it transfers leadership to another member if it is elected. Defaults to true.
    */
   readonly lead?: boolean;
+  /**
+   * If false, this member exchanges no measurements with the others. As the leader, it then stays although it is slow
+   * or unreachable, for as long as it can renew its leadership. Set it on all members, because the others still call
+   * this one once a minute. Defaults to true.
+   */
+  readonly measurements?: boolean;
   /** Overrides for the group's limits and timeouts. Each one that is omitted keeps its default. */
   readonly limits?: Partial<GroupLimits>;
   /**

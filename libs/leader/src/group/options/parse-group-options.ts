@@ -85,8 +85,9 @@ function joiningOf({ joining }: GroupOptions): readonly MemberOptions[] {
 function choiceProblems(options: GroupOptions): string[] {
   const { joining, nodeId, members, engine, lead = true, onDamage = 'refuse', firstStart = 'ask' } = options;
   const problems: string[] = [];
-  if (typeof (options.pauseJobs ?? false) !== 'boolean')
-    problems.push(`pauseJobs: must be true or false, got ${JSON.stringify(options.pauseJobs)}`);
+  for (const option of ['pauseJobs', 'measurements'] as const)
+    if (typeof (options[option] ?? false) !== 'boolean')
+      problems.push(`${option}: must be true or false, got ${JSON.stringify(options[option])}`);
   if (typeof lead !== 'boolean') problems.push(`lead: must be true or false, got ${JSON.stringify(lead)}`);
   if (
     !lead &&

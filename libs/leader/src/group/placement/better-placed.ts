@@ -1,4 +1,4 @@
-import type { Measurements } from '../../wire/calls/measurements.js';
+import { exchangeTimeoutMs, type Measurements } from '../../wire/calls/measurements.js';
 
 /** A request that passes through the leader makes several calls, so beyond this it risks a deadline of a few seconds. */
 export const slowCallMs = 600;
@@ -55,4 +55,23 @@ export function nearerToServer(id: string, { reports, busyMs }: PlacementView): 
   const readMs = (reports.find((report) => report.id === id)?.serverReadMs ?? 0) - busyMs;
   if (readMs < slowReadMs) return [];
   return reports.filter(({ serverReadMs = Infinity }) => advantage * serverReadMs <= readMs);
+}
+
+/**
+ * Whether the calls between `id` and a majority fail in a way that the work of `id` does not explain. A saturated link
+ * delays the calls in both directions, and a stalled process can make any call time out.
+ */
+export function isUnreachable(
+  id: string,
+  { reports, memberCount, hasStalled }: PlacementView & { readonly hasStalled: boolean },
+): boolean {
+  const callsOf = (member: string): Measurements['peers'] =>
+    reports.find((report) => report.id === member)?.peers ?? [];
+  const witnesses = callsOf(id).filter((outbound) => {
+    const calls = [outbound, callsOf(outbound.id).find((peer) => peer.id === id)];
+    const durations = calls.map((call) => call?.callMs ?? 0);
+    const isOneWay = Math.max(...durations) >= exchangeTimeoutMs && Math.min(...durations) < slowCallMs;
+    return calls.some((call) => call?.isRefused) || (isOneWay && !hasStalled);
+  });
+  return witnesses.length > memberCount / 2;
 }

@@ -1,43 +1,28 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { toReplicaId } from '@quorumkit/raft';
+import {
+  cannotBeCalled,
+  expectReplaced,
+  expectSettled,
+  type Fault,
+  firstSeed,
+  inGroup,
+  m1,
+  ramp,
+  shapes,
+  slowCalls,
+  slowServer,
+  threes,
+  withFault,
+  withSeeds,
+} from '../../../test/placement/faults.js';
 import { type GroupShape, PlacedGroup } from '../../../test/placement/placed-group.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 
-type Fault = (group: PlacedGroup) => unknown;
-
-const firstSeed = Number(process.env['PROPERTY_SEED'] ?? 1);
-const shapes = (kind: GroupShape['kind'], ...sizes: number[]): GroupShape[] =>
-  sizes.map((size) => ({ kind, size, seed: 1000 * firstSeed + 10 * size + kind.length }));
-const withSeeds = (count: number, all: readonly GroupShape[]): GroupShape[] =>
-  all.flatMap((shape) => Array.from({ length: count }, (_, offset) => ({ ...shape, seed: shape.seed + 100 * offset })));
-const inGroup = `($size $kind members, case $#, PROPERTY_SEED=${firstSeed})`;
-
-const threes = [...shapes('Raft', 3), ...shapes('listed', 3)];
 const majorities = [...shapes('Raft', 3, 5), ...shapes('listed', 3, 5), ...shapes('unlisted', 3, 10)];
 const onServer = [...shapes('listed', 2, 3), ...shapes('unlisted', 2, 5)];
-
-/** Returns a delay that grows to `ms` within `overMs` from now. */
-function ramp({ clock }: PlacedGroup, ms: number, overMs: number): () => number {
-  const beganAt = clock.now();
-  return () => ms * Math.min(1, (clock.now() - beganAt + 1) / overMs);
-}
-
-const slowCalls =
-  (isHit: (from: string, to: string) => boolean, ms: number, overMs = 0): Fault =>
-  (group) => {
-    const delay = ramp(group, ms, overMs);
-    group.callMs = (from, to) => (isHit(from, to) ? delay() : 0);
-  };
-const slowServer =
-  (isHit: (id: string, call: string) => boolean, ms: number, overMs = 0): Fault =>
-  (group) => {
-    const delay = ramp(group, ms, overMs);
-    group.serverMs = (id, call) => (isHit(id, call) ? delay() : 0);
-  };
 const all = (): boolean => true;
-const m1 = (...ends: string[]): boolean => ends.includes('m1');
 const m2 = (...ends: string[]): boolean => ends.includes('m2');
-const cannotBeCalled = (id: string): Fault => slowCalls((_, to) => to === id, Infinity);
 const oneCutLink = slowCalls((...ends) => m1(...ends) && m2(...ends), Infinity);
 /** Only `m2` has any contact with `m1`. Its calls to `m1` take `inboundMs`, and the calls to it take 2 s. */
 const oneSlowLinkLeft =
@@ -50,27 +35,6 @@ const oneSlowLinkLeft =
     };
   };
 const slowCommits = slowServer((_, call) => call === 'commit', 1500, 15_000);
-
-async function withFault(shape: GroupShape, fault: Fault): Promise<PlacedGroup> {
-  const group = await PlacedGroup.start(shape);
-  fault(group);
-  return group;
-}
-
-/** The period is longer than a priority takeover needs. */
-async function expectSettled(group: PlacedGroup, ms = 15_000): Promise<void> {
-  const changes = (): unknown => [group.leader, group.elected.join(), group.handedOver.join()];
-  const before = changes();
-  await group.run(ms);
-  expect(changes()).toEqual(before);
-  expect(group.acknowledged.at(-1)).toBeGreaterThan(group.clock.now() - 8000);
-}
-
-async function expectReplaced(group: PlacedGroup, sick = 'm1'): Promise<void> {
-  await group.run(20_000);
-  expect([sick, undefined]).not.toContain(group.leader);
-  await expectSettled(group);
-}
 
 describe('a leader is replaced within 20 s, and does not return,', () => {
   describe.each<[string, Fault, GroupShape[]]>([

@@ -1,3 +1,5 @@
+import { slowCallMs } from './better-placed.js';
+
 const memoryMs = 6000;
 /** A process that uses this share of a core is late because of its own work, and not because it was stopped. */
 const busyShare = 0.25;
@@ -34,6 +36,11 @@ export class OwnDelays {
     const lateMs = this.ticks.reduce((sum, tick) => sum + tick.lateMs, 0);
     if (!this.isBusy || lateMs < memoryMs / 4) return 0;
     return turnsPerCall * Math.max(...this.ticks.map((tick) => tick.lateMs));
+  }
+
+  /** Whether a recent pause, for any reason, was long enough to make a call slow. */
+  get hasStalled(): boolean {
+    return this.ticks.some(({ lateMs }) => lateMs >= slowCallMs);
   }
 
   /** The longest recent stall, if the process has stalled repeatedly and for most of the time. */

@@ -1,11 +1,13 @@
 import { checkIntervalOn, type Timer } from '../../primitives/clock.js';
+import type { MemberOptions } from '../../primitives/member.js';
 import type { Measurements, PeerAddress } from '../../wire/calls/measurements.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { advantage, betterConnected, type PlacementView, slowCallMs, slowReadMs } from './better-placed.js';
 import { CallTimer } from './call-timer.js';
+import { priorityOf } from './choose-successor.js';
 import { alertIntervalMs, MeasuredPeer, type MeasurementChannel } from './measured-peer.js';
 import { OwnDelays } from './own-delays.js';
-import { PlacementPolicy } from './placement-policy.js';
+import { type PlacementDecision, PlacementPolicy } from './placement-policy.js';
 
 const tickMs = 250;
 /** Without a member list, the leader and this many of its followers stand for the group. */
@@ -14,7 +16,7 @@ const unlistedPeerMemoryMs = 10_000;
 
 export interface PlacementPorts {
   /** Returns the voters including this member, or undefined if the group has no member list. */
-  voters(): readonly PeerAddress[] | undefined;
+  voters(): readonly MemberOptions[] | undefined;
   connect(peer: PeerAddress): MeasurementChannel;
   /** Returns the CPU time that this process has used. */
   cpuMs(): number;
@@ -38,7 +40,7 @@ export class PlacementMonitor {
   constructor(
     private readonly replica: GroupReplica,
     private readonly ports: PlacementPorts,
-    private readonly handOver: (reason: string, successor: string | undefined) => void,
+    private readonly act: (decision: PlacementDecision) => void,
   ) {}
 
   start(delayMs = tickMs): void {
@@ -67,16 +69,23 @@ export class PlacementMonitor {
   }
 
   own(): Measurements {
-    const { config, slowness, ports } = this.replica;
+    const { config, slowness, ports, reluctance, extension } = this.replica;
+    const leaderJobs = reluctance === undefined ? extension.workload?.leaderJobs : undefined;
     const now = ports.clock.now();
     return {
       id: config.self.id,
       url: config.self.url,
-      peers: [...this.peers.values()].map(({ address, callMs }) => ({ ...address, callMs })),
+      peers: [...this.peers.values()].map(({ address, callMs, outcome }) => ({
+        ...address,
+        callMs,
+        isRefused: outcome === 'failed' || undefined,
+      })),
       serverCallMs: slowness?.callMs,
       // Behind a busy pooler, the latest read of some follower is often quick by chance.
       serverReadMs: this.isLeader ? this.read.ms(now, slowReadMs) : this.read.reliableMs(now, slowReadMs),
-      canLead: this.canLead,
+      canLead: this.canLead && leaderJobs !== 'missing',
+      leaderJobs,
+      priority: config.self.priority,
     };
   }
 
@@ -98,7 +107,12 @@ export class PlacementMonitor {
   }
 
   private view(): PlacementView {
-    const reports = [this.own(), ...[...this.peers.values()].flatMap(({ report }) => report ?? [])];
+    const listed = new Map(this.ports.voters()?.map(({ id, priority }) => [id, priority]));
+    const received = [...this.peers.values()].flatMap(({ report }) => report ?? []);
+    const reports = [this.own(), ...received].map((each) => ({
+      ...each,
+      priority: listed.get(each.id) ?? each.priority,
+    }));
     return { reports, memberCount: this.peers.size + 1, busyMs: this.delays.busyMs };
   }
 
@@ -118,14 +132,19 @@ export class PlacementMonitor {
     else if (!isAlert) this.canLead = this.isUnlisted && replica.reluctance === undefined;
     else if (this.fitnessCheck.begin(now, alertIntervalMs)) void this.checkFitness();
 
-    const due = this.policy.decide(now, {
+    const { workload } = replica.extension;
+    const [oldestRun] = workload?.activeRuns ?? [];
+    const decision = this.policy.decide(now, {
       ...view,
       self: replica.config.self.id,
       leader: this.leader?.id,
       mayHandOver: replica.status?.role === 'leader' && !replica.leadership.isReleased,
       isIsolated: this.isIsolated(),
+      hasStalled: this.delays.hasStalled,
+      hasJobs: workload?.hasJobs === true,
+      oldestRun,
     });
-    if (due !== undefined) this.handOver(due.reason, due.successor);
+    if (decision !== undefined) this.act(decision);
   }
 
   /** With embedded Raft, an isolated leader loses its quorum. Without a member list, the others may have left. */
@@ -160,11 +179,12 @@ export class PlacementMonitor {
     this.fitnessCheck.ended(replica.ports.clock.now());
   }
 
-  /** A caller replaces a silent peer. It replaces any peer if it is the only possible successor. */
+  /** A caller replaces a silent peer. It replaces any peer if it is the best possible successor. */
   private admit(caller: Measurements): void {
     if (this.peers.has(caller.id) || caller.url === this.replica.config.self.url) return;
     const peers = [...this.peers.values()];
-    const isNeeded = caller.canLead && !peers.some(({ latest }) => latest?.canLead);
+    const isNeeded =
+      caller.canLead && !peers.some(({ latest }) => latest?.canLead && priorityOf(latest) >= priorityOf(caller));
     const silent = peers.filter(({ report }) => report === undefined);
     const responding = peers.filter((peer) => !silent.includes(peer));
     if (isNeeded || responding.length < unlistedPeersMax)

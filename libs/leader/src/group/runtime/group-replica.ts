@@ -28,6 +28,7 @@ import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
 import { UnfitStepDown } from './unfit-step-down.js';
 import { StatusWatch } from './status-watch.js';
+import type { StepDownReason } from './step-down-reason.js';
 import { TurnBatch } from './turn-batch.js';
 
 /** The id for a proposal that no caller is waiting for. */
@@ -52,6 +53,8 @@ export class GroupReplica {
   private readonly memberList: MemberList;
   /** The `bootId` of each other process that also had no log when this one determined that the group was new. */
   beganWith: readonly string[] = [];
+  /** @internal Set while this replica gives up its leadership on purpose. */
+  leavesFor: StepDownReason | undefined;
   private readonly founding: Founding | undefined;
   private resigning = false;
   private driver: GroupDriver | undefined;
@@ -106,9 +109,10 @@ export class GroupReplica {
     this.unfitStepDown = new UnfitStepDown(this, this.leadershipTransfer.fitness);
     this.placement =
       ports.placement &&
-      new PlacementMonitor(this, ports.placement, (reason, successor) => {
-        user.observer.poorlyPlaced?.(reason);
-        this.leadershipTransfer.giveUp(reason, successor);
+      new PlacementMonitor(this, ports.placement, (decision) => {
+        if (decision.kind === 'warn') return user.observer.staysPoorlyPlaced?.(decision.why);
+        user.observer.poorlyPlaced?.(decision.why);
+        this.leadershipTransfer.giveUp(decision);
       });
     this.memberList = new MemberList(config.members);
     this.founding = ports.peerIdentities && new Founding(ports.peerIdentities);
@@ -349,7 +353,8 @@ export class GroupReplica {
   }
 
   /** Gives up leadership and notifies the most up-to-date follower, so that pending proposals settle soon. */
-  stepDown(reason: string): void {
+  stepDown(reason: string, countedAs: StepDownReason = 'resigned'): void {
+    if (this.status?.role === 'leader') this.leavesFor = countedAs;
     this.resigning = true;
     this.driver?.submit({ kind: 'stepDown', reason });
     this.resigning = false;
@@ -439,9 +444,17 @@ export class GroupReplica {
   // commit. A partitioned leader cannot learn whether they commit, so it rejects them immediately. Their callers can
   // retry on the new leader with the same idempotency key.
   private leadershipLost(successor: ReplicaId | undefined, status: RaftStatus): void {
+    this.reportStepDown(status);
     if (successor !== undefined || this.resigning || status.leader !== undefined)
       this.flights.shorten(this.ports.clock.now() + this.config.limits.handoverGraceMs);
     else this.flights.abandon('leadershipLost', this.leaderRef());
+  }
+
+  private reportStepDown({ id, voters }: RaftStatus): void {
+    const { leavesFor = 'lost', reluctant } = this;
+    const isEligible = reluctant === undefined && voters.includes(id);
+    this.leavesFor = undefined;
+    this.user.observer.steppedDown?.(isEligible ? leavesFor : reluctant === 'stopping' ? 'shutdown' : 'ineligible');
   }
 
   private settled(): void {

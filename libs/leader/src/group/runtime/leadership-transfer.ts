@@ -6,6 +6,7 @@ import type { GroupReplica } from './group-replica.js';
 import { handOverLeadership } from './hand-over.js';
 import { storeObstacles } from './obstacle.js';
 import { RetryPause } from './retry-pause.js';
+import type { StepDownReason } from './step-down-reason.js';
 
 /** How often a leader runs its `@FitToLead` checks, and queries those of possible successors while none is fit. */
 const fitnessIntervalMs = 1000;
@@ -62,7 +63,7 @@ export class LeadershipTransfer {
     const { replica } = this;
     if (!this.leads() || this.yielding) return;
     if (this.storeCondition !== 'writable') {
-      this.giveUp(storeObstacles[this.storeCondition].why);
+      this.giveUp({ reason: 'disk', why: storeObstacles[this.storeCondition].why });
       return;
     }
     const now = replica.ports.clock.now();
@@ -141,7 +142,7 @@ export class LeadershipTransfer {
     if (reason === 'unfit' && this.replica.reluctance === undefined && !(await this.isUnfit({ fresh: true }))) return;
     // While the fitness checks ran, leadership may have moved and members may have left the group.
     if (this.leads(term) && this.replica.running.status().voters.includes(successor))
-      await handOverLeadership(this.replica, successor, reason);
+      await handOverLeadership(this.replica, successor, reason === 'slowDisk' ? 'disk' : reason, reason);
   }
 
   /** Returns the first successor whose application is fit to lead. Without `queryFitness`, every member counts as fit. */
@@ -164,12 +165,12 @@ export class LeadershipTransfer {
    * Gives up leadership even if the transfer fails. A leader that cannot write its log must acknowledge nothing, and one
    * behind a slow link cannot complete a transfer in time.
    */
-  giveUp(reason: string, successor?: string): void {
+  giveUp({ reason, why, to }: { readonly reason: StepDownReason; readonly why: string; readonly to?: string }): void {
     this.yielding = true;
-    handOverLeadership(this.replica, successor)
+    handOverLeadership(this.replica, to, reason)
       .catch((error: unknown) => {
-        this.replica.user.observer.problem?.(`no member took over leadership immediately (${reason})`, error);
-        this.replica.stepDown(reason);
+        this.replica.user.observer.problem?.(`no member took over leadership immediately (${why})`, error);
+        this.replica.stepDown(why, reason);
       })
       .finally(() => (this.yielding = false));
   }

@@ -4,6 +4,7 @@ import type { OtherGroup } from '../../wire/group-id/peer-identities.js';
 import type { ProposalEnd } from '../replicated-log/flights.js';
 import type { MemberRejection } from '../../wire/transport/member-rejections.js';
 import type { SecondProcess } from '../../wire/transport/peer-processes.js';
+import type { StepDownReason } from './step-down-reason.js';
 
 /** Receives a replica's events. Metrics and logging are both built on it. Correctness never depends on it. */
 export interface ReplicaObserver {
@@ -18,6 +19,10 @@ export interface ReplicaObserver {
   fitness?(unfitReason: string | undefined): void;
   /** @internal The leader hands over, because other members are better placed. */
   poorlyPlaced?(reason: string): void;
+  /** @internal The leader does not hand over, although other members are better placed. */
+  staysPoorlyPlaced?(reason: string): void;
+  /** @internal This member is no longer the leader. */
+  steppedDown?(reason: StepDownReason): void;
   /** This member's log is empty, and it cannot determine whether the group is new until the listed members respond. */
   waitingForMembers?(silent: readonly string[]): void;
   /** This member has lost its stored log. The member does not vote until it has caught up. */

@@ -51,7 +51,8 @@ export class UnfitStepDown {
     if (replica.status === undefined) return;
     if (unfitReason !== this.unfitReason) replica.user.observer.fitness?.(unfitReason);
     this.unfitReason = unfitReason;
-    if (unfitReason !== undefined && replica.status.role === 'leader') await handOverLeadership(replica, undefined);
+    if (unfitReason !== undefined && replica.status.role === 'leader')
+      await handOverLeadership(replica, undefined, 'unfit');
     if (replica.status !== undefined) replica.running.setUnfit?.(unfitReason !== undefined);
   }
 }

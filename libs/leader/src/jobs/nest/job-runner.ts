@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { LoggerService } from '@nestjs/common';
 import type { Fence } from '../../group/election/election.js';
+import type { ActiveRun } from '../../group/runtime/group-extension.js';
 import { targetOf } from '../core/record-name.js';
 import type { GroupJobs } from '../group-jobs.js';
 import type { ObservedRun } from '../job-observers.js';
@@ -38,7 +39,7 @@ interface End {
   readonly isFinal?: true;
 }
 
-export interface Call {
+export interface Call extends ActiveRun {
   readonly run: ObservedRun;
   readonly abort: WatchedSignal;
   ended?: Promise<End>;
@@ -188,7 +189,8 @@ export class JobRunner {
   }
 
   private call({ fence }: Leadership, run: ObservedRun): Call {
-    const call: Call = { run, abort: new WatchedSignal(this.method.takesSignal) };
+    const abort = new WatchedSignal(this.method.takesSignal);
+    const call: Call = { name: run.job, startedAt: this.host.clock.now(), run, abort };
     const method = async (): Promise<unknown> => this.method.run(fence, call.abort.signal, argumentOf(run));
     const end = (how: End, error?: unknown): End => {
       this.calls.delete(call);
@@ -199,6 +201,7 @@ export class JobRunner {
       return how;
     };
     this.calls.add(call);
+    this.host.jobs.activeRuns.add(call);
     this.stalls.look({ isRunning: true });
     call.ended = currentRun
       .run(call, () => this.host.jobs.observed(run, method))
@@ -231,6 +234,7 @@ export class JobRunner {
   private report(call: Call, outcome: End['outcome'], error: unknown): void {
     if (call.isReported === true) return;
     call.isReported = true;
+    this.host.jobs.activeRuns.delete(call);
     this.host.jobs.attemptEnded({ name: call.run.job, ...argumentOf(call.run), outcome, error });
   }
 }

@@ -76,7 +76,7 @@ export class JobPlacement {
     const hasMore = theirs.size > jobs.size && [...jobs.keys()].every((name) => theirs.has(name));
     if (!canLead || now < this.notBefore || !(hasMore || replica.reluctance !== undefined)) return this.review();
     this.notBefore = now + afterFailureMs;
-    handOverLeadership(replica, instance).catch((error: unknown) =>
+    handOverLeadership(replica, instance, 'jobs').catch((error: unknown) =>
       replica.user.observer.problem?.(`leadership could not be handed over to ${instance}`, error),
     );
   }

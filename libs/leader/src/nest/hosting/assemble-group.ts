@@ -24,7 +24,6 @@ import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import type { Clock } from '../../primitives/clock.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { MemberOptions } from '../../primitives/member.js';
-import type { PeerAddress } from '../../wire/calls/measurements.js';
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { type SettledConfiguration, settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
@@ -277,7 +276,7 @@ async function onRaft(declared: GroupDeclaration, parts: GroupParts, user: Repli
     store: ports.decorate?.store?.(store) ?? store,
     transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
   });
-  const voters = (): readonly PeerAddress[] => replica.members.filter(({ kind }) => kind === 'voter');
+  const voters = (): readonly MemberOptions[] => replica.members.filter(({ kind }) => kind === 'voter');
   const replica: GroupReplica = new GroupReplica(
     config,
     { ...network, ...engine.ports, engine, placement: http && placementPorts(declared, peerIdentities, voters) },

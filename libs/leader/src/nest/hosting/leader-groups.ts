@@ -383,6 +383,8 @@ export class LeaderGroups
         this.logger.warn(
           `[${name}] this replica hands over leadership, because ${reason}. Check this machine's network and load`,
         ),
+      staysPoorlyPlaced: (reason) =>
+        this.logger.warn(`[${name}] this replica is slow or unreachable, but remains the leader, because ${reason}`),
       memberRejects: ({ member, url, status, response }) =>
         this.logger.error(
           `[${name}] member ${member} does not respond like a member: ${url} responded with ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,

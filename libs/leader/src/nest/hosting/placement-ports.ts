@@ -13,6 +13,7 @@ export function placementPorts(
   identities: PeerIdentities | undefined,
   voters: PlacementPorts['voters'],
 ): PlacementPorts | undefined {
+  if (declared.options.measurements === false) return undefined;
   const { name, auth, ports, isSingleProcess } = configOf(declared);
   if (declared.needsCalls !== true || auth === 'none' || ports.clock !== undefined || isSingleProcess) return undefined;
   return {

@@ -2,6 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { Counter, Gauge, Histogram, type Registry, register as defaultRegistry } from 'prom-client';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
+import { stepDownReasons } from '../../group/runtime/step-down-reason.js';
 import { JobMetrics } from '../../jobs/monitoring/job-metrics.js';
 
 const labelNames = ['group', 'node'] as const;
@@ -17,6 +18,7 @@ type SharedGauge = Gauge & { readonly readers?: (() => Promise<void>)[] };
 export class LeaderMetrics {
   private readonly groups: HostedGroup[] = [];
   private readonly changes: Counter;
+  private readonly stepDowns: Counter;
   private readonly elections: Counter;
   private readonly proposals: Counter;
   private readonly commitLatency: Histogram;
@@ -37,6 +39,10 @@ export class LeaderMetrics {
       once(metric.name, () => new Histogram({ ...metric, buckets, labelNames: [...labelNames], registers }));
 
     this.changes = counter({ name: 'leader_changes_total', help: 'Number of leader changes that this node observed' });
+    this.stepDowns = counter(
+      { name: 'leader_step_downs_total', help: 'Number of times that this node stopped being the leader, by reason' },
+      ['reason'],
+    );
     this.elections = counter({
       name: 'leader_elections_total',
       help: 'Number of times that this node became a candidate',
@@ -89,7 +95,10 @@ export class LeaderMetrics {
     const persistLatency = this.persistLatency.labels(labels);
     const batchEntries = this.batchEntries.labels(labels);
     let leader: string | undefined;
+    // Prometheus's `increase` would miss the first step-down of a series that begins at 1.
+    for (const reason of stepDownReasons) this.stepDowns.inc({ ...labels, reason }, 0);
     return {
+      steppedDown: (reason) => this.stepDowns.inc({ ...labels, reason }),
       trace: (event) => {
         if (event.kind === 'electionStarted') this.elections.inc(labels);
         if (event.kind === 'followerRegressed') this.rollbacks.inc({ ...labels, peer: event.peer });

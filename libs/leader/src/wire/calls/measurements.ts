@@ -5,19 +5,29 @@ export interface PeerAddress {
   readonly url: string;
 }
 
+interface MeasuredCall extends PeerAddress {
+  readonly callMs?: number | undefined;
+  /** Set if the latest call was refused, which no delay explains. */
+  readonly isRefused?: boolean | undefined;
+}
+
 /** What one member has measured. It is both the request and the response of `POST /leader/measurements`. */
 export interface Measurements extends PeerAddress {
   /** The members that the sender calls, each with the duration of its latest call if it has one. */
-  readonly peers: readonly (PeerAddress & { readonly callMs?: number | undefined })[];
+  readonly peers: readonly MeasuredCall[];
   /** The duration of the sender's calls to the log server, including commits. It is set only while they are slow. */
   readonly serverCallMs?: number | undefined;
   /** The duration of an empty read from the log server. It is measured only while some calls are slow. */
   readonly serverReadMs?: number | undefined;
   /**
-   * Whether the sender could serve as leader. It checks that only while the leader is slow. Otherwise, in a group without
-   * a member list, it states whether its options allow it to lead.
+   * Whether the sender could serve as leader, and run the leader's jobs. It checks its fitness only while the leader is
+   * slow. Otherwise, in a group without a member list, it states whether its options and jobs allow it to lead.
    */
   readonly canLead: boolean;
+  /** Whether the sender declares the leader's jobs. Release 0.6.0 omits it, and so does a member that may not lead. */
+  readonly leaderJobs?: 'declared' | 'missing' | 'unknown' | undefined;
+  /** Release 0.6.0 omits it. */
+  readonly priority?: number | undefined;
 }
 
 export type MeasurementsReply =
@@ -36,13 +46,14 @@ export const exchangeTimeoutMs = 3000;
 
 /** Unknown fields are accepted, so that a later release can add some. */
 export function isMeasurements(json: unknown): json is Measurements {
-  const { peers, serverCallMs, serverReadMs, canLead } = (json ?? {}) as Partial<Measurements>;
+  const { peers, serverCallMs, serverReadMs, canLead, priority = 0 } = (json ?? {}) as Partial<Measurements>;
   return (
     isAddress(json) &&
     typeof canLead === 'boolean' &&
+    typeof priority === 'number' &&
     [serverCallMs, serverReadMs].every(isOptionalDuration) &&
     Array.isArray(peers) &&
-    peers.every((peer: Measurements['peers'][number]) => isAddress(peer) && isOptionalDuration(peer.callMs))
+    peers.every((peer: MeasuredCall) => isAddress(peer) && isOptionalDuration(peer.callMs))
   );
 }
 

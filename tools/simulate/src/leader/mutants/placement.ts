@@ -2,6 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/internals/protocols.md#handing-over-from-a-faulty-machine';
 const spec = 'group/placement/lasting-faults.integration';
+const withJobs = 'group/placement/leaders-with-jobs.integration';
 
 /** Mutants of the code that keeps a group working while one machine has a lasting fault. */
 export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Liveness' }, [
@@ -10,7 +11,7 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     description: 'A leader that no member can call keeps leading.',
     rule: 'A leader hands over to a better connected member.',
     where: `${spec} › if it cannot be called`,
-    edits: [['group/placement/placement-policy.ts', 'betterConnected(leader, situation);', '[];']],
+    edits: [['group/placement/choose-successor.ts', 'betterConnected(leader, view)', '[]']],
   },
   {
     name: 'distant-leader-stays',
@@ -142,7 +143,70 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     description: 'A leader steps down for a member that cannot serve.',
     rule: 'The successor must be fit to lead.',
     where: `${spec} › does not depose`,
-    edits: [['group/placement/placement-policy.ts', '({ canLead }) => canLead', '() => true']],
+    edits: [['group/placement/choose-successor.ts', '=> canLead &&', '=>']],
+  },
+  {
+    name: 'successor-lacks-jobs',
+    description: 'A worker and its APIs trade leadership.',
+    rule: 'The successor has the leader’s jobs.',
+    where: `${withJobs} › the only member with the jobs`,
+    edits: [['group/placement/placement-monitor.ts', " && leaderJobs !== 'missing'", '']],
+  },
+  {
+    name: 'unpublished-jobs-ignored',
+    description: 'A leader that is slow to publish its jobs hands over to a member without them.',
+    rule: 'The successor has read the leader’s jobs.',
+    where: `group/placement/choose-successor`,
+    edits: [['group/placement/choose-successor.ts', 'view.hasJobs &&', 'false &&']],
+  },
+  {
+    name: 'successor-ignores-priority',
+    description: 'A reserve takes over although a preferred member could.',
+    rule: 'The highest priority that qualifies takes over.',
+    where: `${withJobs} › highest priority`,
+    edits: [['group/placement/choose-successor.ts', 'priorityOf(other) - priorityOf(one)', '0']],
+  },
+  {
+    name: 'successor-is-unreachable',
+    description: 'A distant member and one without a listener trade leadership.',
+    rule: 'Good connections count for more than quick reads.',
+    where: `${withJobs} › is not one without a listener`,
+    edits: [['group/placement/choose-successor.ts', 'better.canLead || better.id === leader', 'false']],
+  },
+  {
+    name: 'successor-claims-too-late',
+    description: 'A member without the jobs claims leadership before the successor.',
+    rule: 'The successor can claim leadership in time.',
+    where: `${withJobs} › claim leadership too late`,
+    edits: [['group/placement/choose-successor.ts', '!hasQuickRival ||', 'true ||']],
+  },
+  {
+    name: 'own-run-deposes',
+    description: 'A job that slows its leader is aborted on every member in turn.',
+    rule: 'A handover for slowness waits for earlier runs.',
+    where: `${withJobs} › stays if that ends`,
+    edits: [['group/placement/placement-policy.ts', 'this.ownWorkAt = now', 'void now']],
+  },
+  {
+    name: 'stale-measurement-deposes',
+    description: 'A leader hands over as soon as the run that slowed it has ended.',
+    rule: 'The fault must outlast the run.',
+    where: `${withJobs} › stays if that ends`,
+    edits: [['group/placement/placement-policy.ts', 'now - this.ownWorkAt < lastingMs', 'now === this.ownWorkAt']],
+  },
+  {
+    name: 'later-runs-delay-handover',
+    description: 'A slow leader with overlapping runs never leaves.',
+    rule: 'Only runs that precede the slowness count.',
+    where: `${withJobs} › short runs overlap`,
+    edits: [['group/placement/placement-policy.ts', 'oldestRun.startedAt <= this.since', 'true']],
+  },
+  {
+    name: 'unreachable-leader-waits',
+    description: 'A long run keeps an unreachable leader in place.',
+    rule: 'An unreachable leader waits for no run.',
+    where: `${withJobs} › waits for nothing`,
+    edits: [['group/placement/placement-policy.ts', 'unreachableMs < lastingMs', 'true']],
   },
   {
     name: 'repeat-on-dead-connection',

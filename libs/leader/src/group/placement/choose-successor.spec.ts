@@ -1,0 +1,15 @@
+import { expect, it } from '@jest/globals';
+import { chooseSuccessor } from './choose-successor.js';
+
+it.each([
+  ['passes over a member that has not yet read its jobs', true, 'unknown', undefined],
+  ['without jobs need not publish any', false, 'unknown', 'b'],
+  ['accepts a member of 0.6.0, which reports no jobs', true, undefined, 'b'],
+] as const)('a slow leader %s', (_, hasJobs, leaderJobs, successor) => {
+  const reports = [
+    { id: 'a', url: 'http://a.invalid', peers: [], canLead: false, serverReadMs: 2000 },
+    { id: 'b', url: 'http://b.invalid', peers: [], canLead: true, serverReadMs: 1, leaderJobs },
+  ];
+
+  expect(chooseSuccessor('a', { reports, memberCount: 2, busyMs: 0, hasJobs })?.id).toBe(successor);
+});
