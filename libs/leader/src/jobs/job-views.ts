@@ -94,6 +94,15 @@ export interface JobRow {
    * the members of an `AggregateError`.
    */
   readonly error: string | null;
+  /**
+   * The stack of the run's last failure, also if a retry has succeeded since. It is absent if that failure had none, as
+   * with a timeout. Together with `earlierErrors` it has at most 1 KiB, and the frames of libraries are omitted first.
+   *
+   * A group's history keeps 4 MiB of these two fields. Beyond that, older rows lose them.
+   */
+  readonly stack?: string;
+  /** The shortened error texts of up to three attempts before the last one, oldest first. */
+  readonly earlierErrors?: readonly string[];
   /** Why the run was missed, or null if the outcome is not `missed`. */
   readonly reason: MissedReason | null;
   /** The idempotency key of a manually requested run. It is null for a scheduled run. */

@@ -1,4 +1,5 @@
 import type { Schedule } from './calendar/schedule.js';
+import { failureDetails } from './core/failure-details.js';
 import type { RecordedJob } from './core/job-ledger.js';
 import { type JobState, type StoredRow, runningRowOf } from './core/job-record.js';
 import type { JobTarget } from './core/record-name.js';
@@ -69,6 +70,9 @@ export function showRow(row: StoredRow, id?: string): JobRow {
     count: row.lastDueAt === undefined ? 1 : (row.count ?? null),
   };
   if (id !== undefined) shown.id = id;
+  const { stack, earlierErrors } = row.outcome === 'running' ? failureDetails(row.ownership?.previous) : row;
+  if (stack !== undefined) shown.stack = stack;
+  if (earlierErrors !== undefined) shown.earlierErrors = earlierErrors;
   return shown;
 }
 

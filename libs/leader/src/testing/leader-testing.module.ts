@@ -1,10 +1,13 @@
-import type { DynamicModule } from '@nestjs/common';
+import { type DynamicModule, type INestApplicationContext, Logger } from '@nestjs/common';
 import type { GroupLimits } from '../group/options/group-options.js';
 import { inMemoryGroup } from '../group/options/single-process.js';
-import { leaderOptionsToken } from '../nest/hosting/leader-groups.js';
+import type { JobRow } from '../jobs/job-views.js';
+import { groupWith, type RunOptions } from '../jobs/nest/leader-jobs.js';
+import { LeaderGroups, leaderOptionsToken } from '../nest/hosting/leader-groups.js';
 import { type LeaderModuleOptions, soleGroupName } from '../nest/leader-module-options.js';
 import { LeaderModule } from '../nest/leader.module.js';
 import { type Clock, SystemClock } from '../primitives/clock.js';
+import { awaitOutcome } from './await-outcome.js';
 
 /** The options of `LeaderTestingModule`. */
 export interface LeaderTestingOptions {
@@ -32,7 +35,7 @@ interface OverridesProviders {
 /**
  * Replaces `LeaderModule` in an application's tests. Each group has a single voter, an in-memory log and no network, so
  * the application becomes the leader immediately. `@OnElected` methods run once the application is initialized, and the
- * application does not need to listen on a port.
+ * application does not need to listen on a port. Only errors are logged, such as that of a failed job.
  */
 export class LeaderTestingModule {
   /**
@@ -71,6 +74,28 @@ export class LeaderTestingModule {
     builder.overrideProvider(leaderOptionsToken).useValue(inMemory(options));
     return builder;
   }
+
+  /**
+   * Resolves to a run's history row when it has its final outcome, after any retries. It also resolves if the run fails.
+   *
+   * @param run - Selects the run: the result of `LeaderJobs.run`, or a schedule's `id`, a `dueAt`, or both. If several
+   * runs match, the latest counts, even if it has already ended. If none does, the method waits for the first.
+   * @throws `UnknownJobError` if the application has no recorded job with this name.
+   *
+   * @example
+   * ```ts
+   * const run = await module.get(LeaderJobs).run('nightly');
+   * const { outcome, error } = await LeaderTestingModule.outcomeOf(module, 'nightly', run);
+   * ```
+   */
+  static async outcomeOf(
+    application: Pick<INestApplicationContext, 'get'>,
+    name: string,
+    run: RunOptions = {},
+  ): Promise<JobRow> {
+    const groups = application.get(LeaderGroups).all.filter(({ config }) => config.name === (run.group ?? config.name));
+    return awaitOutcome(groupWith(name, groups), name, run);
+  }
 }
 
 function inMemory({
@@ -79,11 +104,12 @@ function inMemory({
   limits,
   jobs,
 }: LeaderTestingOptions): LeaderModuleOptions {
+  const logger = new Logger('LeaderModule');
   return {
     metrics: false,
     ...(jobs && { jobs }),
     serveFrom: 'bootstrap',
-    logger: { log: nothing, warn: nothing, error: nothing, debug: nothing, fatal: nothing },
+    logger: { log: nothing, warn: nothing, error: (...line) => logger.error(...line), debug: nothing, fatal: nothing },
     onFatal: (error) => {
       throw error;
     },

@@ -1,5 +1,6 @@
 import { type Calendar, type Schedule, calendarOf, lastDueTime, neverDue } from '../calendar/schedule.js';
 import type { JobOutcome, MissedReason } from '../job-views.js';
+import { failureDetails } from './failure-details.js';
 import type { RecordedJob } from './job-ledger.js';
 import { type JobState, type Ownership, type StoredRow, isUnstartedDueTime, runningRowOf } from './job-record.js';
 import { isInstant, isUsableRow, recordProblem } from './record-problem.js';
@@ -24,6 +25,7 @@ export interface AttemptEnd {
   readonly outcome: Exclude<JobOutcome, 'missed'> | 'notCalled';
   readonly endedAt: number;
   readonly error?: string | undefined;
+  readonly stack?: string | undefined;
   /** Set if the method threw `NonRetryableError`. */
   readonly isFinal?: true | undefined;
 }
@@ -206,7 +208,7 @@ export class JobDraft {
   }
 
   /** @param name - The name of the job's record. */
-  endAttempt({ outcome, endedAt, error, isFinal }: AttemptEnd, name: string): void {
+  endAttempt({ outcome, endedAt, error, stack, isFinal }: AttemptEnd, name: string): void {
     const { running } = this;
     if (running === undefined) return;
     const { retries } = this.state;
@@ -217,7 +219,15 @@ export class JobDraft {
     const next: StoredRow =
       outcome === 'notCalled'
         ? { ...restored, origin: isUnstartedDueTime(restored) ? undefined : origin }
-        : { ...running, outcome, endedAt, error, retryAt, ownership: undefined };
+        : {
+            ...running,
+            ...failureDetails(ownership?.previous, { outcome, stack }),
+            outcome,
+            endedAt,
+            error,
+            retryAt,
+            ownership: undefined,
+          };
     this.replace(running, next);
     if (outcome === 'done') this.set({ lastSuccessAt: endedAt });
     const isLast = outcome === 'done' || isFinal || (outcome !== 'notCalled' && attempt > retries);

@@ -35,6 +35,33 @@ describe('JobLedger, the replicated record of job runs,', () => {
     expect(ledger.jobs.get('a')?.history.at(-1)).toBe(rows.at(-1));
   });
 
+  it('keeps the same rows with failure details, and at most 4 MiB of those, also across snapshots', () => {
+    const [plain, detailed, restored] = [new JobLedger(), new JobLedger(), new JobLedger()];
+    const stack = 's'.repeat(900);
+
+    for (let sequence = 1; sequence <= 40; sequence++) {
+      restored.restore(structuredClone(restored.snapshot()));
+      for (const ledger of [plain, detailed, restored]) {
+        const rows = rowsOf(sequence === 1 ? 1 : 600, () => ({
+          error: 'é'.repeat(500),
+          ...(ledger !== plain && { stack }),
+        }));
+        const changes = [{ name: `job ${sequence >> 1}`, state: sequence === 9 ? null : state, rows }];
+        ledger.apply(1, { term: 1, sequence, changes });
+      }
+    }
+
+    const histories = ({ jobs }: JobLedger) => [...jobs.values()].map(({ history }) => history);
+    const stacksIn = (ledger: JobLedger) =>
+      histories(ledger)
+        .flat()
+        .filter((row) => row.stack).length;
+    expect(histories(detailed).map(({ length }) => length)).toEqual(histories(plain).map(({ length }) => length));
+    expect(histories(detailed).every((history) => history.at(-1)?.stack === stack)).toBe(true);
+    expect(Math.ceil((stacksIn(detailed) * stack.length) / 2 ** 20)).toBe(4);
+    expect(stacksIn(restored)).toBe(stacksIn(detailed));
+  });
+
   it('remembers the newest 10,000 idempotency keys, even after their history rows are gone and across a snapshot', () => {
     const [ledger, restored] = [new JobLedger(), new JobLedger()];
     const rows = rowsOf(10_001, (offset) => ({ key: `k${offset}` }));

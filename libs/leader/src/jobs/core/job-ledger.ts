@@ -1,3 +1,4 @@
+import { detailBytesOf, dropDetails } from './failure-details.js';
 import {
   type AppliedRequests,
   type EntryId,
@@ -22,6 +23,8 @@ const bytesPerSchedule = 1024;
  * order to run rarely.
  */
 const trimmedShare = 0.9;
+/** Failure details have their own limit, so that they evict no row, and release 0.6.0 keeps the same rows. */
+const allDetailBytesMax = 4 * 2 ** 20;
 const keysMax = 10_000;
 /**
  * How many stored batches of job requests (see `RequestLog`) have their responses remembered. A caller collects its
@@ -62,6 +65,7 @@ export class JobLedger {
   private keys = new Map<string, number>();
   private position = { term: 0, previousTerm: 0, sequence: 0 };
   private bytes = 0;
+  private detailBytes = 0;
   private schedules = 0;
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
@@ -125,6 +129,9 @@ export class JobLedger {
     if (entry.requests !== undefined) this.noteApplied(entry.requests);
     const bytesMax = historyBytesMax + this.schedules * bytesPerSchedule;
     if (this.bytes > bytesMax) this.trimTo(bytesMax * trimmedShare);
+    if (this.detailBytes <= allDetailBytesMax) return;
+    const histories = [...this.ledgerJobs.values()].map(({ history }) => history);
+    this.detailBytes -= dropDetails(histories, this.detailBytes - allDetailBytesMax * trimmedShare);
   }
 
   /** Returns undefined for a group without recorded jobs. The result is valid only until the next call of `apply`. */
@@ -145,6 +152,7 @@ export class JobLedger {
     this.keys = new Map(keys.filter((each) => !isPosition(each)));
     this.ledgerJobs.clear();
     this.bytes = 0;
+    this.detailBytes = 0;
     this.schedules = 0;
     this.published = snapshot?.coverage;
     for (const { name, state, history } of jobs) this.replaceHistory(this.keep(name, state), [...history]);
@@ -159,6 +167,7 @@ export class JobLedger {
   private change({ name, state, rows, withdrawAfter }: JobChange): void {
     if (state === null) {
       this.bytes -= this.ledgerJobs.get(name)?.bytes ?? 0;
+      this.detailBytes -= detailBytesOf(this.ledgerJobs.get(name)?.history ?? []);
       if (this.ledgerJobs.delete(name) && targetOf(name).id !== undefined) this.schedules--;
       return;
     }
@@ -166,7 +175,7 @@ export class JobLedger {
     if (withdrawAfter !== undefined)
       this.replaceHistory(job, withoutMissedAfter(withdrawAfter, job.history, state.ran));
     job.history.push(...rows);
-    this.account(job, bytesOf(rows));
+    this.account(job, rows, 1);
     while (job.history.length > Math.max(state.historyMax, 0)) this.dropOldest(job);
     for (const { key, dueAt } of [...rows, ...state.open])
       if (key !== undefined) this.keys.set(`${key} ${name}`, dueAt);
@@ -195,15 +204,18 @@ export class JobLedger {
   }
 
   private replaceHistory(job: LedgerJob, history: StoredRow[]): void {
+    this.account(job, job.history, -1);
     job.history = history;
-    this.account(job, bytesOf(history) - job.bytes);
+    this.account(job, history, 1);
   }
 
   private dropOldest(job: LedgerJob): void {
-    this.account(job, -bytesOf(job.history.splice(0, 1)));
+    this.account(job, job.history.splice(0, 1), -1);
   }
 
-  private account(job: LedgerJob, bytes: number): void {
+  private account(job: LedgerJob, rows: readonly StoredRow[], sign: 1 | -1): void {
+    const bytes = sign * bytesOf(rows);
+    this.detailBytes += sign * detailBytesOf(rows);
     job.bytes += bytes;
     this.bytes += bytes;
   }

@@ -29,6 +29,12 @@ export interface StoredRow {
   readonly retryAt?: number | undefined;
   readonly instance?: string;
   readonly error?: string | undefined;
+  /**
+   * While a retry runs, this field and `earlierErrors` are only in `ownership.previous`. A leader on release 0.6.0 would
+   * otherwise keep them with the next error.
+   */
+  readonly stack?: string | undefined;
+  readonly earlierErrors?: readonly string[] | undefined;
   readonly reason?: MissedReason;
   readonly key?: string | undefined;
   readonly lastDueAt?: number;
@@ -200,7 +206,7 @@ export function isSameEntry(one: EntryId | undefined, other: EntryId): boolean {
 /** The size in JSON of a job history row's numbers, outcome and field names, in bytes. */
 const fixedRowBytes = 160;
 
-/** Returns an upper bound for the size of the rows as JSON. */
+/** Returns an upper bound for the size of the rows as JSON, without their failure details. */
 export function bytesOf(rows: readonly StoredRow[]): number {
   let bytes = 0;
   for (const { instance = '', error, key, trace, origin } of rows) {

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { LoggerService } from '@nestjs/common';
 import type { Fence } from '../../group/election/election.js';
 import type { ActiveRun } from '../../group/runtime/group-extension.js';
+import { shortenStack } from '../core/failure-details.js';
 import { targetOf } from '../core/record-name.js';
 import type { GroupJobs } from '../group-jobs.js';
 import type { ObservedRun } from '../job-observers.js';
@@ -36,6 +37,7 @@ interface Leadership {
 interface End {
   readonly outcome: JobEnded['outcome'];
   readonly error?: string;
+  readonly stack?: string | undefined;
   readonly isFinal?: true;
 }
 
@@ -226,9 +228,10 @@ export class JobRunner {
     if (!isAbort) this.logger.error(`${this.nameOf(run)} failed: ${error}`, stack);
     else if (interruption === leadershipEnded)
       this.logger.log(`${this.nameOf(run)} stopped its run because leadership ended`);
-    if (isNonRetryable(thrown)) return { outcome: 'failed', error, isFinal: true };
-    if (interruption === undefined || !(isAbort || abort.isUsed)) return { outcome: 'failed', error };
-    return { outcome: 'interrupted', error: isAbort ? `The signal was aborted. ${interruption}` : error };
+    const failure = { error, stack: typeof stack === 'string' ? shortenStack(stack) : undefined };
+    if (isNonRetryable(thrown)) return { outcome: 'failed', ...failure, isFinal: true };
+    if (interruption === undefined || !(isAbort || abort.isUsed)) return { outcome: 'failed', ...failure };
+    return { outcome: 'interrupted', ...(isAbort ? { error: `The signal was aborted. ${interruption}` } : failure) };
   }
 
   private report(call: Call, outcome: End['outcome'], error: unknown): void {

@@ -35,7 +35,8 @@ export interface LeaderCronMetadata {
  * fields, or six with the seconds first.
  *
  * Runs do not overlap: if the previous run is still in progress, the due time is skipped and logged. If the method
- * throws, the error is logged and the job runs again at its next due time.
+ * throws, the error is logged and the job runs again at its next due time. `@Cron`'s `waitForCompletion: true` is
+ * accepted and changes nothing, and `false` is a compile error.
  *
  * The method receives the term's fencing token, a signal that is aborted when leadership ends, and a `JobRun` with the
  * due time and the attempt number.
@@ -66,9 +67,16 @@ export interface LeaderCronMetadata {
  * }
  * ```
  */
-export function LeaderCron(expression: string, options?: LeaderCronOptions): JobDecorator;
+export function LeaderCron(
+  expression: string,
+  options?: LeaderCronOptions | (LeaderCronOptions & { readonly waitForCompletion: true }),
+): JobDecorator;
 /** Declares a cron job that runs on the leader of the named group. Use this form if several groups are configured. */
-export function LeaderCron(group: string, expression: string, options?: LeaderCronOptions): JobDecorator;
+export function LeaderCron(
+  group: string,
+  expression: string,
+  options?: LeaderCronOptions | (LeaderCronOptions & { readonly waitForCompletion: true }),
+): JobDecorator;
 export function LeaderCron(
   ...parts: [string, LeaderCronOptions?] | [string, string, LeaderCronOptions?]
 ): JobDecorator {

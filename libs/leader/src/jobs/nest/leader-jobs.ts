@@ -301,7 +301,8 @@ async function lookUp(job: string, groups: readonly HostedGroup[]): Promise<void
   }
 }
 
-function groupWith(job: string, groups: readonly HostedGroup[], { needsHandler = false } = {}): HostedGroup {
+/** @internal */
+export function groupWith(job: string, groups: readonly HostedGroup[], { needsHandler = false } = {}): HostedGroup {
   const found = groups.filter(({ jobs }) => jobs.knows(job));
   if (found[0] === undefined) throw new UnknownJobError(job, { needsHandler });
   if (found.length === 1) return found[0];

@@ -6,6 +6,7 @@ import {
   finished,
   history,
   jobs,
+  sleep,
   start,
   stop,
 } from '../../../test/jobs/job-application.js';
@@ -64,3 +65,35 @@ it.each([NonRetryableError, UnknownUserError])(
     expect(await finished(jobs.history('report'))).toMatchObject([row, row]);
   },
 );
+
+describe('a run whose first four attempts have thrown', () => {
+  const stackOf = (attempt: number) =>
+    expect.stringMatching(new RegExp(`^Error: jam ${attempt}\\n.*retries\\.integration`));
+
+  it.each<[string, () => unknown, object, unknown]>([
+    ['throws', () => Promise.reject(new Error('jam 5')), { outcome: 'failed', error: 'jam 5' }, stackOf(5)],
+    ['succeeds', () => undefined, { outcome: 'done', error: null }, stackOf(4)],
+    ['times out', () => sleep(1500), { outcome: 'failed' }, undefined],
+  ])('keeps the details across a restart if the fifth %s', async (_, last, expected, stack) => {
+    let running: unknown;
+    const job = everyTenSeconds(
+      { retries: 4, retryDelayMs: 10, timeoutMs: 1000 },
+      async (_fence, _signal, { attempt }) => {
+        if (attempt < 5) throw new Error(`jam ${attempt}`);
+        [running] = await jobs.history('report');
+        return last();
+      },
+    );
+    await start([job]);
+
+    await clock.advance(13_000);
+    await stop();
+    await start([job]);
+
+    const [row] = await finished(jobs.history('report'));
+    const earlierErrors = ['jam 2', 'jam 3', 'jam 4'];
+    expect(running).toMatchObject({ outcome: 'running', error: null, stack: stackOf(4), earlierErrors });
+    expect(row).toMatchObject({ ...expected, earlierErrors });
+    expect(row?.stack).toEqual(stack);
+  });
+});

@@ -6,6 +6,8 @@ const heartbeatMs = 2000;
 /** The pause between two reports to the leader, which batches job outcomes and avoids flooding a failing leader. */
 const pauseMs = 100;
 const endsMax = 100;
+/** Without a secret, a report passes the application's JSON parser, whose default limit is 100 kB. */
+const endsWithStacksMax = 25;
 
 interface ReporterPorts {
   readonly clock: Clock;
@@ -52,7 +54,8 @@ export class AttemptReporter {
     const { clock, bootId } = this.ports;
     this.timer?.cancel();
     if (this.isSending || term === undefined || !this.own.hasOpen || this.own.isSuspended) return;
-    const ends = this.own.ends.filter((end) => !delivered.has(end)).slice(0, endsMax);
+    const pending = this.own.ends.filter((end) => !delivered.has(end));
+    const ends = pending.slice(0, pending.some(({ stack }) => stack !== undefined) ? endsWithStacksMax : endsMax);
     if (ends.length === 0 && clock.now() < this.heartbeatAt) {
       this.timer = clock.setTimer(this.heartbeatAt, () => {
         this.heartbeatAt = 0;

@@ -25,7 +25,7 @@ export interface TableContext {
 
 /** @param job - The job or schedule whose history is shown, or undefined if the schedule has been removed. */
 export function historyView(job: JobStatus | undefined, rows: readonly JobRow[], context: TableContext): Markup {
-  const history = table('History', rows, {
+  const cells: Record<string, (row: JobRow) => Markup> = {
     Due: (row) =>
       markup`${dueOf(row)}${job?.id === null && row.id !== undefined && markup`<small><a href="${queryOf({ name: job.name, id: row.id, group: job.group })}"><bdi>${row.id}</bdi></a></small>`}`,
     Outcome: outcomeOf,
@@ -33,7 +33,8 @@ export function historyView(job: JobStatus | undefined, rows: readonly JobRow[],
     Took: durationOf,
     Instance: ({ instance }) => (instance === null ? none : markup`${instance}`),
     Actions: (row) => (job === undefined ? none : againButtonOf(job, row)),
-  });
+  };
+  const history = table('History', rows, cells, failuresOf);
   return markup`${jobsTable(job === undefined ? [] : [job], { ...context, namesGroups: true })}<h2>History</h2>${rows.length === 0 ? markup`<p class="empty">The job has not been due yet.</p>` : history}`;
 }
 
@@ -199,6 +200,15 @@ function outcomeOf(row: JobRow): Markup {
     retryAt && markup`<small>attempt ${attempt + 1} ${distanceOf(retryAt)}</small>`,
     error !== null && markup`<samp>${error}</samp>`,
   ]}`;
+}
+
+function failuresOf({ stack, earlierErrors }: JobRow): Markup | false {
+  if ((stack ?? earlierErrors) === undefined) return false;
+  return markup`<tr class="failures"><td colspan="6">${[
+    stack !== undefined && markup`<small>Stack of the last failure</small><samp>${stack}</samp>`,
+    earlierErrors !== undefined &&
+      markup`<small>Earlier attempts, oldest first</small>${earlierErrors.map((error) => markup`<samp>${error}</samp>`)}`,
+  ]}</td></tr>`;
 }
 
 function dueOf({ dueAt, lastDueAt, count, key }: JobRow): Markup {

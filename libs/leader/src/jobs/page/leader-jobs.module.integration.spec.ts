@@ -243,7 +243,7 @@ describe.each([
     for (const headers of pages) expect((await request(`POST /resume?${report}`, headers)).status).toBe(200);
   });
 
-  it('HTML-escapes job names, keys, errors and search terms', async () => {
+  it('HTML-escapes job names, keys, errors, stacks and search terms', async () => {
     const name = encodeURIComponent(oddName);
     await request(`POST /run?name=${name}&key=%3Ci%3E`);
     while ((await app.get(LeaderJobs).history(oddName))[0]?.outcome !== 'failed') await sleep(2);
@@ -252,6 +252,7 @@ describe.each([
       const page = await (await request(`GET ?${query}`)).text();
       expect(page).toContain('&#60;i&#62;no paper');
       expect(page).not.toContain('<i>');
+      expect(/Error: &#60;i&#62;no paper.*\n +at /.test(page)).toBe(query.startsWith('name'));
     }
   });
 });

@@ -47,6 +47,9 @@ a.badge { display: inline-block; margin-bottom: 0.15rem; }
 [aria-expanded='true']::before { content: '▾ ' / ''; }
 #schedules { scroll-margin-top: 12rem; }
 #schedules > td { padding: 0.75rem; background: var(--page); }
+.failures { border-top-style: hidden; }
+.failures td { padding-top: 0; }
+.failures samp { color: inherit; }
 .done { color: var(--good); }
 .running { color: var(--link); }
 .waiting { color: var(--wait); }
@@ -63,6 +66,8 @@ aside p:empty { margin: 0; padding: 0; border: 0; }
   td::before { content: attr(data-title); color: var(--quiet); font-size: 0.8125rem; }
   #schedules { padding: 0; border: 0; border-left: 3px solid var(--line); border-radius: 0; }
   #schedules > td { display: block; padding: 0 0 0 0.5rem; }
+  .failures { margin-top: -1rem; border-radius: 0 0 0.4rem 0.4rem; }
+  .failures td { display: block; }
   button { min-height: 2.75rem; }
   form, [type='search'] { width: 100%; font-size: 1rem; }
 }

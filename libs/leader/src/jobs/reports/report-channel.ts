@@ -36,10 +36,10 @@ export function parseMemberReport(json: unknown): MemberReport | undefined {
 }
 
 function isEnd(json: unknown): boolean {
-  const { name, start, outcome, endedAt, error = '' } = fieldsIn(json);
+  const { name, start, outcome, endedAt, error = '', stack = '' } = fieldsIn(json);
   const { term, sequence } = fieldsIn(start);
   const isOutcome = ['done', 'failed', 'interrupted', 'notCalled'].includes(outcome as string);
-  return isOutcome && isText(name) && isText(error) && [term, sequence, endedAt].every(Number.isFinite);
+  return isOutcome && [name, error, stack].every(isText) && [term, sequence, endedAt].every(Number.isFinite);
 }
 
 function isText(value: unknown): boolean {

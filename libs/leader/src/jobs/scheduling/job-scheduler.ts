@@ -6,6 +6,7 @@ import {
   decideJob,
   firstHandlerState,
 } from '../core/decide-job.js';
+import { detailBytesOf } from '../core/failure-details.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import {
   type AppliedRequests,
@@ -436,7 +437,8 @@ export class JobScheduler {
     this.warnings.evaluated(name, state?.problem);
     if (change === undefined && pendingRequests.length === 0) return;
     round.decided.push(decided);
-    round.bytes += bytesOf(change?.rows ?? []) + bytesOf(state?.open ?? []) + 2 * (state?.data?.length ?? 0);
+    const rows = [...(change?.rows ?? []), ...(state?.open ?? [])];
+    round.bytes += bytesOf(rows) + detailBytesOf(rows) + 2 * (state?.data?.length ?? 0);
   }
 
   private append(entry: JobsEntry): void {
