@@ -70,6 +70,24 @@ const future = (role: string): string => `alter default privileges in schema pub
     expect(await warningsAtStart(schema)).toEqual([]);
   });
 
+  it("name the database's owner, but only at the start that creates the tables", async () => {
+    const database = new URL(bed.url).pathname.slice(1);
+    await bed.sql(
+      `alter database ${database} owner to ${backup}; grant all on database ${database} to app;
+      grant all on schema public to app; ${existing(backup)} grant all on all tables in schema public to ${backup}, writer`,
+      'test',
+    );
+    await dump();
+
+    const warnings = await warningsAtStart();
+
+    expect(warnings.map((line) => line.includes(`TO ${backup};`))).toEqual([true, true]);
+    expect(await warningsAtStart()).toEqual([]);
+    await expect(dump()).rejects.toThrow('permission denied');
+    for (const warning of warnings) await bed.sql(warning.slice(warning.indexOf('GRANT')));
+    await dump();
+  });
+
   it('do not warn if default privileges for all schemas keep pg_dump working', async () => {
     await bed.sql(`${existing(backup)} alter default privileges grant select on tables to ${backup}`);
 

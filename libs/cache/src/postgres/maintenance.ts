@@ -29,6 +29,7 @@ export class Maintenance {
   private readonly failing = new Set<string>();
   private isStopped = false;
   private wasRestoring = false;
+  private hasCreatedLog = false;
   private hasCheckedBackups = false;
 
   constructor(private readonly connection: Connection) {}
@@ -51,6 +52,7 @@ export class Maintenance {
     const isLogInstalled =
       needsChangeLog(catalog) && (await this.attempt(task, `${lock} ${createChangeLog}`)) !== undefined;
     if (!facts.hasChangeLog && !isLogInstalled) return false;
+    this.hasCreatedLog ||= !facts.hasChangeLog;
     if (!facts.hasChangeLog)
       this.logger.log('Created the change log in the schema quorumkit_cache, and revoked no default privileges');
     const installed: string[] = [];
@@ -71,7 +73,8 @@ export class Maintenance {
   async warnOfBackupRoles(): Promise<void> {
     if (this.hasCheckedBackups || this.isStopped) return;
     this.hasCheckedBackups = true;
-    const warning = await this.connection.run<string | undefined>(excludedBackupRoles, backupCheckTimeoutMs).then(
+    const query = excludedBackupRoles({ isNew: this.hasCreatedLog });
+    const warning = await this.connection.run<string | undefined>(query, backupCheckTimeoutMs).then(
       (roles) =>
         roles &&
         `${roles} cannot read the change log, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA quorumkit_cache TO ${roles}; GRANT SELECT ON ALL TABLES IN SCHEMA quorumkit_cache TO ${roles}`,

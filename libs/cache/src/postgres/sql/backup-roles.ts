@@ -2,9 +2,14 @@ const mayRead = `(has_schema_privilege(r.oid, relnamespace, 'USAGE') and has_tab
 
 /**
  * Lists the backup roles that cannot read the change log. A backup role can log in, unlike the anonymous role of
- * an API. It has read-only access to new tables in `public`, or to all of the application's tables.
+ * an API. It has read-only access to new tables in `public`, or to all of the application's tables. The database's
+ * owner may never make backups, so it counts only when the change log is new.
  */
-export const excludedBackupRoles = `set local jit = off; with tables as (
+export const excludedBackupRoles = ({
+  isNew,
+}: {
+  readonly isNew: boolean;
+}): string => `set local jit = off; with tables as (
     select c.oid, relnamespace, nspname = 'quorumkit_cache' as is_own,
         nspname <> 'quorumkit_cache' and relname !~ '^quorumkit_' as is_application
       from pg_class c join pg_namespace n on n.oid = relnamespace
@@ -19,6 +24,7 @@ export const excludedBackupRoles = `set local jit = off; with tables as (
     where rolcanlogin and rolname not in (current_user, session_user)
       and has_database_privilege(r.oid, current_database(), 'CONNECT')
       and exists (select from tables t where is_own and not ${mayRead})
-      and ((select bool_and(privilege_type = 'SELECT') from defaults where grantee = 0 or pg_has_role(r.oid, grantee, 'USAGE'))
+      and (${isNew} and r.oid = (select datdba from pg_database where datname = current_database())
+        or (select bool_and(privilege_type = 'SELECT') from defaults where grantee = 0 or pg_has_role(r.oid, grantee, 'USAGE'))
         or exists (select from tables where is_application) and not exists (select from tables t where is_application
           and (not ${mayRead} or has_table_privilege(r.oid, t.oid, 'INSERT, UPDATE, DELETE'))))`;

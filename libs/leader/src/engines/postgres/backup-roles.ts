@@ -7,7 +7,8 @@ const mayRead = `(has_schema_privilege(r.oid, relnamespace, 'USAGE') AND has_tab
 
 /**
  * Lists the backup roles that cannot read the engine's tables. A backup role can log in, unlike the anonymous role of
- * an API. It has read-only access to new tables in `public`, or to all of the application's tables.
+ * an API. It has read-only access to new tables in `public`, or to all of the application's tables. With `$3`, the
+ * database's owner counts too.
  */
 const excludedBackupRoles = `WITH tables AS (
     SELECT c.oid, relnamespace, nspname = $1 AND relname = ANY ($2) AS is_own,
@@ -24,14 +25,26 @@ const excludedBackupRoles = `WITH tables AS (
     WHERE rolcanlogin AND rolname NOT IN (current_user, session_user)
       AND has_database_privilege(r.oid, current_database(), 'CONNECT')
       AND EXISTS (SELECT FROM tables t WHERE is_own AND NOT ${mayRead})
-      AND ((SELECT bool_and(privilege_type = 'SELECT') FROM defaults WHERE grantee = 0 OR pg_has_role(r.oid, grantee, 'USAGE'))
+      AND ($3 AND r.oid = (SELECT datdba FROM pg_database WHERE datname = current_database())
+        OR (SELECT bool_and(privilege_type = 'SELECT') FROM defaults WHERE grantee = 0 OR pg_has_role(r.oid, grantee, 'USAGE'))
         OR EXISTS (SELECT FROM tables WHERE is_application) AND NOT EXISTS (SELECT FROM tables t WHERE is_application
           AND (NOT ${mayRead} OR has_table_privilege(r.oid, t.oid, 'INSERT, UPDATE, DELETE'))))`;
 
-/** Returns a warning if the tables in `schema` make a backup role's `pg_dump` fail. Never rejects. */
-export async function backupWarningOf(queries: Queries, schema: string): Promise<string | undefined> {
+/**
+ * Returns a warning if the tables in `schema` make a backup role's `pg_dump` fail. Never rejects. The database's owner
+ * may never make backups, so it is named only when the tables are new.
+ */
+export async function backupWarningOf(
+  queries: Queries,
+  schema: string,
+  { isNew }: { readonly isNew: boolean },
+): Promise<string | undefined> {
   try {
-    const { rows } = await queries.query<{ readonly roles: string | null }>(excludedBackupRoles, [schema, tableNames]);
+    const { rows } = await queries.query<{ readonly roles: string | null }>(excludedBackupRoles, [
+      schema,
+      tableNames,
+      isNew,
+    ]);
     const roles = rows[0]?.roles;
     if (!roles) return undefined;
     return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; GRANT SELECT ON ${listOf(schema, tableNames)} TO ${roles}`;

@@ -83,7 +83,11 @@ export async function openLog(writer: LogConnection, options: OpeningOptions, sc
 }
 
 /** Returns recommendations for the operator about the tables in `schema`, as one sentence each. */
-export async function adviceOn(queries: Queries, options: OpeningOptions, schema: string): Promise<readonly string[]> {
+export async function adviceOn(
+  queries: Queries,
+  options: OpeningOptions,
+  { schema, created }: Opened,
+): Promise<readonly string[]> {
   const advice: string[] = [];
   if (options.schema === undefined && schema !== ownSchema)
     advice.push(
@@ -95,7 +99,9 @@ export async function adviceOn(queries: Queries, options: OpeningOptions, schema
     return `could not check which roles may write to the group's tables: ${messageOf(error)}`;
   });
   // This check has its own round trip, so that its timeout in a huge catalog cannot fail the query above.
-  const backup = isSideLog({ name: options.group }) ? undefined : await backupWarningOf(queries, schema);
+  const backup = isSideLog({ name: options.group })
+    ? undefined
+    : await backupWarningOf(queries, schema, { isNew: created !== undefined });
   return [...advice, exposure, backup].filter((line) => line !== undefined);
 }
 

@@ -85,7 +85,7 @@ export class PostgresLog implements SharedLog {
     // The group's own log has already reported the advice.
     if (isSideLog(this.notified) && this.shared.primary.isPooled) return;
     // This query also opens the read connection, so the process now has all connections that it needs to lead.
-    this.advice = await adviceOn(connections.reader, options, this.tables.schema);
+    this.advice = await adviceOn(connections.reader, options, { schema, created: this.created });
   }
 
   async inspect(): Promise<ServerFindings> {

@@ -40,6 +40,29 @@ describe('ServerHealth, which tracks failed calls to the PostgreSQL or etcd serv
     expect(reported).toEqual(['full', undefined]);
   });
 
+  it('reports why reads keep failing after one failed write, and does not return to that write', () => {
+    const { server, told: reported } = health();
+
+    server.responded('write', 'terminated', 0);
+    for (let now = 0; now < 60_000; now += 500) server.responded('read', 'read-only', now);
+    expect(server.problem).toBe('read-only');
+    server.responded('read', undefined, 60_000);
+    server.responded('write', undefined, 60_001);
+
+    expect(reported).toEqual(['terminated', 'read-only', undefined]);
+  });
+
+  it('does not alternate between the errors of reads and writes that both keep failing', () => {
+    const { server, told: reported } = health();
+
+    for (let now = 0; now < 60_000; now += 2000) {
+      server.responded('write', 'full', now);
+      server.responded('read', 'timeout', now + 1000);
+    }
+
+    expect(reported).toEqual(['full']);
+  });
+
   it('does not repeat a problem in which only a duration has changed', () => {
     const { server, told: reported } = health();
 

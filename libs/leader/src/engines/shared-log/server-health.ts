@@ -1,5 +1,7 @@
 /** While the database server keeps failing, the minimum time before a different error is reported, in ms. */
 const reportAgainMs = 10_000;
+/** A member that cannot read attempts no writes, so a read error replaces a write error that is this much older. */
+const outdatedMs = 5000;
 
 /**
  * Derives the current problem of the database server (PostgreSQL or etcd) from the results of calls to it, and reports
@@ -7,7 +9,7 @@ const reportAgainMs = 10_000;
  * serves reads, so a successful read does not clear a write problem.
  */
 export class ServerHealth {
-  private readonly problems = new Map<'read' | 'write', string>();
+  private readonly problems = new Map<'read' | 'write', { readonly text: string; readonly at: number }>();
   private reported: string | undefined;
   private reportedAt = -Infinity;
   private newestSlot = 0;
@@ -17,17 +19,19 @@ export class ServerHealth {
 
   /** Why calls to the database server currently fail, or undefined while they succeed. */
   get problem(): string | undefined {
-    return this.problems.get('write') ?? this.problems.get('read');
+    const [read, write] = [this.problems.get('read'), this.problems.get('write')];
+    if (read === undefined || write === undefined) return (write ?? read)?.text;
+    return (read.at - write.at > outdatedMs ? read : write).text;
   }
 
   /** @param problem - Why the call failed, or undefined if it succeeded. */
   responded(call: 'read' | 'write', problem: string | undefined, now: number): void {
     if (problem === undefined) this.problems.delete(call);
-    else this.problems.set(call, problem);
+    else this.problems.set(call, { text: problem, at: now });
     const current = this.problem;
     if (withoutDurations(current) === withoutDurations(this.reported)) return;
     const isOtherProblem = current !== undefined && this.reported !== undefined;
-    if (isOtherProblem && now - this.reportedAt < reportAgainMs) return;
+    if (isOtherProblem && (current !== problem || now - this.reportedAt < reportAgainMs)) return;
     this.reported = current;
     this.reportedAt = now;
     this.report(current);
