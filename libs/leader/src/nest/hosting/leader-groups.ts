@@ -30,7 +30,13 @@ import { findSchedulerRegistry, ignoredSwitchWarnings } from '../../jobs/nest/sc
 import { HostedGroup } from './hosted-group.js';
 import { MemberStreams } from './member-streams.js';
 import { LeaderWork, type WorkOfProviders } from './leader-work.js';
-import { longWaitSeconds, warnOfLongWait, warnWhileLeaderless } from './long-waits.js';
+import {
+  longWaitSeconds,
+  unservedSeconds,
+  warnOfLongWait,
+  warnWhileLeaderless,
+  warnWhileUnserved,
+} from './long-waits.js';
 import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
 import { openCallsWarning } from './open-calls.js';
@@ -68,6 +74,9 @@ export class LeaderGroups
   private readonly work = new Map<string, LeaderWork>();
   /** Each function cancels a warning about a long wait. */
   private readonly pendingWarnings: (() => void)[] = [];
+  /** The groups that have a job, a hook or anything else that needs a serving leader. */
+  private readonly withWork = new Set<HostedGroup>();
+  private watchesListener = false;
   private isClosing = false;
   private signalStarted: () => void = () => undefined;
   /** Resolves when all groups of this process have started and begun to contact the other members. */
@@ -209,6 +218,7 @@ export class LeaderGroups
       const codes = userCode.forRunningGroups(this.all.map(({ config }) => config.name));
       this.accept(userCode);
       for (const group of this.all) this.join(group, codes.get(group.config.name) as GroupUserCode);
+      void this.started.then(() => this.watchListener());
     } catch (error) {
       this.report('the @quorumkit/leader jobs and hooks of a lazily loaded module will not run', error);
     }
@@ -243,20 +253,31 @@ export class LeaderGroups
 
   private watchWaits(): void {
     const members = this.all.filter(({ isObserver }) => !isObserver);
-    if (this.waitsForListener && members.some((group) => this.mayLead(group))) {
-      const cancel = warnOfLongWait(() =>
-        this.logger.warn(
-          `app.listen() has not been called within ${longWaitSeconds} s, and until it is, this process runs no jobs or @OnElected methods. If the application calls app.init() and creates its own servers, give LeaderModule the option serveFrom: 'bootstrap'`,
-        ),
-      );
-      this.pendingWarnings.push(cancel);
-      whenListening(this.adapterHost, cancel);
+    this.watchListener();
+    for (const group of this.all.filter(
+      ({ replica, config }) => replica?.reluctance === 'configured' && !config.isSingleProcess,
+    )) {
+      const line = `[${group.config.name}] no instance has served as leader for ${unservedSeconds} s, so no jobs run. This one has lead: false. Check that an instance without that option is running in the same group`;
+      this.pendingWarnings.push(warnWhileUnserved(group, () => group.isObserver || this.logger.warn(line)));
     }
     // A group on a server needs no majority, and logs the server's failures.
     for (const { election, config } of members.filter(({ traits }) => traits.server === undefined)) {
       const line = `[${config.name}] this replica has known no leader for ${longWaitSeconds} s. Check that a majority of the voters is running and can reach each other's URLs`;
       this.pendingWarnings.push(warnWhileLeaderless(election, () => this.logger.warn(line)));
     }
+  }
+
+  private watchListener(): void {
+    const isWaiting = this.all.some((group) => this.mayLead(group) && (group.hasCallers || this.withWork.has(group)));
+    if (!isWaiting || !this.waitsForListener || this.watchesListener || this.isClosing) return;
+    this.watchesListener = true;
+    const cancel = warnOfLongWait(() =>
+      this.logger.warn(
+        `app.listen() has not been called within ${longWaitSeconds} s, and until it is, this process runs no jobs or @OnElected methods. If the application calls app.init() and creates its own servers, give LeaderModule the option serveFrom: 'bootstrap'. If it is frozen between requests, as on a serverless platform, set lead: false instead, and let another instance lead`,
+      ),
+    );
+    this.pendingWarnings.push(cancel);
+    whenListening(this.adapterHost, cancel);
   }
 
   private cancelWarnings(): void {
@@ -296,6 +317,7 @@ export class LeaderGroups
       for (const warning of ignoredSwitchWarnings(this.discovery, jobs)) this.logger.warn(`[${name}] ${warning}`);
     const registry = findSchedulerRegistry(this.discovery);
     const scheduled = new ScheduledJobs(jobs, group, registry, this.logger);
+    if (code.needsLeader || group.jobs.hasJobs) this.withWork.add(group);
     group.afterHandOver(() => scheduled.finished());
     group.jobs.review();
     return { ...code, jobs: scheduled };

@@ -2,7 +2,7 @@ import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type INestApplicationContext, Injectable, Module } from '@nestjs/common';
+import { type INestApplicationContext, Injectable, Module, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { Election } from '../../group/election/election.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
@@ -11,7 +11,10 @@ import type { SoleGroupOptions } from '../leader-module-options.js';
 import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
 import { until } from '../../../test/until.js';
-import { temporaryFolder } from '../../../test/after-test.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
+import { Reminders } from '../../../test/http/server-application.js';
+import { LeaderGroups } from '../hosting/leader-groups.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 const secret = '0123456789abcdef';
@@ -33,12 +36,12 @@ async function listenAnywhere(): Promise<{ readonly server: Server; readonly por
 
 const folder = await temporaryFolder('leader-own-');
 
-function startWorker(options: SoleGroupOptions): Promise<INestApplicationContext> {
+function startWorker(options: SoleGroupOptions, more: Type[] = []): Promise<INestApplicationContext> {
   const logger = { log: () => undefined, warn: () => undefined, error: () => undefined };
   const { nodeId = 'a' } = options;
   @Module({
     imports: [LeaderModule.forRoot({ metrics: false, logger, dataDir: join(folder, nodeId), ...options })],
-    providers: [Jobs],
+    providers: [Jobs, ...more],
   })
   class Worker {}
   return NestFactory.createApplicationContext(Worker, { logger: false, abortOnError: false });
@@ -103,4 +106,60 @@ it('an application that cannot listen for the other members does not start, and 
   await expect(secure).rejects.toThrow(/cannot serve https:.* use an http URL, or set `listen`/);
 
   await new Promise((resolve) => server.close(resolve));
+});
+
+describe('a worker with listen whose server opens only after the startup', () => {
+  async function startSlowly(url: string) {
+    const engine = memoryEngine();
+    const errors: string[] = [];
+    let open = (): void => undefined;
+    const opened = new Promise<void>((resolve) => (open = resolve));
+    const worker = await startWorker(
+      {
+        members: `a=${url}`,
+        listen: {},
+        engine: { ...engine, open: (name) => ({ ...engine.open(name), open: () => opened }) },
+        logger: { log: () => undefined, warn: () => undefined, error: (line: string) => void errors.push(line) },
+      },
+      [Reminders],
+    );
+    afterTest(() => worker.close());
+    const finishStart = async (): Promise<void> => {
+      open();
+      await worker.get(LeaderGroups).find()?.backgroundStart;
+    };
+    return { worker, errors, finishStart };
+  }
+
+  it('listens then', async () => {
+    const url = await freeUrl();
+
+    await (await startSlowly(url)).finishStart();
+
+    expect((await fetch(`${url}/leader/status`)).status).toBe(200);
+  });
+
+  it('does not listen if it was closed first', async () => {
+    const url = await freeUrl();
+    const { worker, finishStart } = await startSlowly(url);
+
+    await worker.close();
+    await finishStart();
+
+    await expect(fetch(`${url}/leader/status`)).rejects.toThrow();
+  });
+
+  it('runs its jobs although its port is taken', async () => {
+    const { server, port } = await listenAnywhere();
+    server.on('connection', (socket) => socket.destroy());
+    afterTest(() => new Promise((resolve) => server.close(resolve)));
+    const { errors, finishStart } = await startSlowly(`http://127.0.0.1:${port}`);
+
+    await finishStart();
+    await until('the error', () => errors.length > 0);
+    runs.length = 0;
+    await until('a run', () => runs.length > 0);
+
+    expect(errors).toEqual([expect.stringMatching(/jobs run without a listener.*EADDRINUSE/)]);
+  });
 });

@@ -21,7 +21,9 @@ interface Place {
  */
 @Injectable()
 export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdown {
-  private readonly servers: Server[] = [];
+  /** By the JSON of their places, which groups may share. */
+  private readonly servers = new Map<string, Promise<Server>>();
+  private isClosed = false;
 
   constructor(
     private readonly groups: LeaderGroups,
@@ -37,25 +39,40 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     // only before this process listens.
     await this.groups.started;
     try {
-      const places = this.groups.all
-        .filter((group) => this.isCalledByOthers(group))
-        .map((group) => this.placeOf(group));
-      const distinct = new Map(places.map((place) => [JSON.stringify(place), place]));
-      for (const place of distinct.values()) this.servers.push(await this.listen(place));
+      await this.listenFor(this.groups.all);
     } catch (error) {
       // Stop the replicas, which no member can reach now. Nest runs no shutdown hooks after a failed start.
       await this.groups.onApplicationShutdown();
       throw error;
     }
+    // A group whose start continues in the background does not know yet whether this process is a member.
+    for (const group of this.groups.all)
+      group.backgroundStart
+        .then(() => this.listenFor([group]))
+        .catch((error: unknown) => this.groups.report(`[${group.config.name}] jobs run without a listener`, error));
   }
 
   async onApplicationShutdown(): Promise<void> {
-    await Promise.all(
-      this.servers.map((server) => {
+    this.isClosed = true;
+    // A server that failed to listen has been reported.
+    await Promise.allSettled(
+      [...this.servers.values()].map(async (listening) => {
+        const server = await listening;
         server.closeAllConnections();
         return new Promise((resolve) => server.close(resolve));
       }),
     );
+  }
+
+  private async listenFor(groups: readonly HostedGroup[]): Promise<void> {
+    const places = groups.filter((group) => this.isCalledByOthers(group)).map((group) => this.placeOf(group));
+    for (const place of places) {
+      const key = JSON.stringify(place);
+      if (this.isClosed || this.servers.has(key)) continue;
+      const listening = this.listen(place);
+      this.servers.set(key, listening);
+      await listening;
+    }
   }
 
   private isCalledByOthers(group: HostedGroup): boolean {
