@@ -15,7 +15,7 @@ export interface ProcessSetup {
   readonly lead?: boolean;
   readonly leaseMs?: number;
   /** The job providers of `job-process.ts` that the process registers. Default: only `work`. */
-  readonly has?: readonly ('work' | 'polling' | 'hook')[];
+  readonly has?: readonly ('work' | 'polling' | 'hook' | 'state')[];
   /** Whether the process runs without an HTTP server. */
   readonly isWorker?: boolean;
   /** Whether the process blocks in a bootstrap hook until the test calls its `open` method. */
@@ -68,7 +68,7 @@ export class JobFleet {
   private constructor(
     private readonly server: TestServer | undefined,
     private readonly folder: string,
-    private readonly members: readonly MemberOptions[],
+    readonly members: readonly MemberOptions[],
   ) {}
 
   static async on(server: TestServer | undefined): Promise<JobFleet> {

@@ -14,6 +14,7 @@ import {
   LeaderJobs,
   LeaderModule,
   OnElected,
+  ReplicatedStateMachine,
 } from '@quorumkit/leader';
 import { engineAt } from '@quorumkit/leader/internal/testing';
 import type { ProcessSetup } from './job-fleet.js';
@@ -65,6 +66,16 @@ class Hook {
   }
 }
 
+/** Makes the members call and measure each other. */
+@ReplicatedStateMachine()
+class State {
+  apply(): void {}
+  snapshot(): null {
+    return null;
+  }
+  restore(): void {}
+}
+
 class WarmUp {
   async onApplicationBootstrap(): Promise<void> {
     report('starting');
@@ -78,7 +89,7 @@ const group = { lead, ...(members && { members }), ...(server !== undefined && {
 
 @Module({
   imports: [LeaderModule.forRoot({ ...group, logger, metrics: false })],
-  providers: [WarmUp, ...has.map((name) => ({ work: Work, polling: Polling, hook: Hook })[name])],
+  providers: [WarmUp, ...has.map((name) => ({ work: Work, polling: Polling, hook: Hook, state: State })[name])],
 })
 class AppModule {}
 

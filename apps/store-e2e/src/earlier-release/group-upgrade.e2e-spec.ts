@@ -1,6 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { until } from '../store-under-test.js';
 import { previousRelease } from './earlier-release.js';
+import { groupSecret } from './request-log.js';
 import { type Member, UpgradedGroup } from './upgraded-group.js';
 
 const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
@@ -20,7 +22,7 @@ for (const [place, isInstalled, startServer] of engines) {
         await server?.dispose();
       });
 
-      it('is upgraded member by member and rolled back: no command is lost or applied twice, and all members agree', async () => {
+      it('is upgraded member by member and rolled back: no command is lost or applied twice, all members agree, and none logs the secret', async () => {
         server = await startServer?.();
         group = await UpgradedGroup.start(previousRelease, server?.url);
         await group.progress();
@@ -37,6 +39,13 @@ for (const [place, isInstalled, startServer] of engines) {
         expect(ledgers[0]?.faults).toEqual([]);
         expect(ledgers[0]?.last).toMatchObject(acknowledged);
         expect(ledgers).toEqual([ledgers[0], ledgers[0], ledgers[0]]);
+        expect(group.members.flatMap(({ leaks }) => leaks)).toEqual([]);
+
+        // That check fails if a release calls a route that the previous one passes on to its application.
+        const headers = { 'x-leader-secret': groupSecret };
+        await first.transport.request({ method: 'POST', path: '/leader/new-route', headers, deadlineMs: 30_000 });
+        await until('the call is logged', async () => first.leaks.length > 0);
+        expect(first.leaks).toEqual([expect.stringContaining('/leader/new-route')]);
       }, 400_000);
     },
   );

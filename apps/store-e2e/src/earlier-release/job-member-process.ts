@@ -16,6 +16,7 @@ import {
 } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
+import { groupSecret, logRequest } from './request-log.js';
 
 const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = process.env;
 const never = '0 0 29 2 *';
@@ -36,6 +37,11 @@ class JobsController {
 
   @LeaderCron(never, { name: 'idle' })
   idle(): void {}
+
+  @LeaderCron(never, { name: 'broken', retries: 1, retryDelayMs: 0 })
+  broken(): void {
+    throw new Error('no paper');
+  }
 
   @LeaderJob('digest', { historyMax: 1000 })
   digest(): void {}
@@ -81,7 +87,7 @@ const options: GroupOptions = {
   nodeId: NODE_ID,
   members: members.filter(({ id }) => ENGINE === '' || id === NODE_ID),
   dataDir: DATA_DIR,
-  auth: sharedSecret('a-secret-for-tests'),
+  auth: sharedSecret(groupSecret),
   engine: ENGINE === '' ? raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
   // With frequent snapshots, a member that restarts on a different release must read the previous one's snapshot.
   limits: { snapshotEveryEntries: 4 },
@@ -94,5 +100,6 @@ const options: GroupOptions = {
 class MemberModule {}
 
 const app = await NestFactory.create(MemberModule, { forceCloseConnections: true });
+app.use(logRequest);
 app.enableShutdownHooks();
 await app.listen(Number(new URL(LEADER_URL).port), '127.0.0.1');

@@ -137,6 +137,9 @@ for (const [place, isInstalled, startServer] of engines) {
 
       await runsTheJob(first);
       await sendUnder(first, old, '/jobs/idle/run', /^409 .*is paused/);
+      await sendUnder(first, old, '/jobs/broken/run');
+      await sendUnder(first, second, '/jobs/broken/history', /"stack":"Error: no paper.*"earlierErrors"/);
+      await sendUnder(first, old, '/jobs/broken/history', /"attempt":2/);
       await sendUnder(first, first, '/schedule/user-7');
       await sendUnder(first, first, '/jobs/digest/history', /"outcome":"done"/);
       await sendUnder(first, old, '/schedule/to-new-leader');
@@ -172,6 +175,7 @@ for (const [place, isInstalled, startServer] of engines) {
       expect(JSON.parse(reports)).toMatchObject([{ key: 'ticket-4711' }]);
       expect(await schedulesUnder(second)).toEqual(kept);
       expect(await sendUnder(second, second, '/jobs/all/list')).toContain('"id":"user-7","data":{"userId":7}');
+      expect(members.flatMap(({ leaks }) => leaks)).toEqual([]);
       expectNoGaps(digests);
       expectNoGaps(await sendUnder(second, second, '/jobs/tick/history'));
     }, 400_000);

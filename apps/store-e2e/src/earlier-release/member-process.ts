@@ -18,6 +18,7 @@ import {
 } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
+import { groupSecret, logRequest } from './request-log.js';
 import { closing, jobName, type Ledger, type Step } from './ledger.js';
 
 @ReplicatedStateMachine()
@@ -101,7 +102,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
     nodeId: NODE_ID,
     members: onServer ? members.filter(({ id }) => id === NODE_ID) : members,
     dataDir: DATA_DIR,
-    auth: sharedSecret('a-secret-for-tests'),
+    auth: sharedSecret(groupSecret),
     // Snapshots are frequent and logs are short, so a restarted member has to catch up from a snapshot.
     engine: onServer ? engineAt(ENGINE) : raft({ trailingEntries: 50 }),
     limits: { snapshotEveryEntries: 200 },
@@ -116,6 +117,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
 
   // Without `forceCloseConnections`, clients that keep their connections busy would prevent the process from exiting.
   const app = await NestFactory.create(MemberModule, { forceCloseConnections: true });
+  app.use(logRequest);
   app.enableShutdownHooks();
   await app.listen(Number(new URL(LEADER_URL).port), '127.0.0.1');
 }

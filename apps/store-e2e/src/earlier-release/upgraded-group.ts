@@ -2,12 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type TransportAnswer, type TransportCall, UndiciTransport } from '@toystore/contracts';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { until } from '../store-under-test.js';
 import { EarlierRelease } from './earlier-release.js';
 import { closing, jobName, type Ledger, type Step } from './ledger.js';
+import { groupSecret } from './request-log.js';
 
 const ledgerProgram = new URL('../../dist/earlier-release/member-process.js', import.meta.url);
 const thinkMs = 10;
@@ -21,6 +23,8 @@ const clientNames = ['ada', 'ben', 'cem'];
 export class Member {
   private child: ChildProcess | undefined;
   private output = '';
+  /** The lines of the member's output that contain the group's secret. */
+  readonly leaks: string[] = [];
   /** Replaces `fetch`, which in Node.js 20 occasionally sends a request without its body during a failover. */
   readonly transport: UndiciTransport;
 
@@ -37,9 +41,11 @@ export class Member {
   start(): void {
     const env = { ...process.env, ...this.env, NODE_ID: this.name, DATA_DIR: this.dataDir, LEADER_URL: this.url };
     const child = spawn(process.execPath, [this.programOf(this.name)], { stdio: ['ignore', 'pipe', 'pipe'], env });
-    const onOutput = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-8000));
-    child.stdout.on('data', onOutput);
-    child.stderr.on('data', onOutput);
+    for (const input of [child.stdout, child.stderr])
+      createInterface({ input }).on('line', (line) => {
+        if (line.includes(groupSecret)) this.leaks.push(line);
+        if (!line.startsWith('request ')) this.output = `${this.output}${line}\n`.slice(-8000);
+      });
     this.child = child;
   }
 

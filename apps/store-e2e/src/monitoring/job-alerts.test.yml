@@ -134,3 +134,26 @@ tests:
           - exp_labels: { group: main, name: gone }
             exp_annotations: { summary: A stored request for gone was rejected. The leader's log has the reason. }
       - { alertname: JobRequestRejected, eval_time: 40m }
+
+  - name: leadership flaps, unless deployments and operators move it
+    interval: 1m
+    input_series:
+      - {
+          series: 'leader_step_downs_total{job="shop",group="main",node="a",reason="network"}',
+          values: 0x40 1x9 2 3x60,
+        }
+      - { series: 'leader_step_downs_total{job="shop",group="main",node="b",reason="lost"}', values: 0x50 1 2x60 }
+      - { series: 'leader_step_downs_total{job="shop",group="main",node="a",reason="shutdown"}', values: 0+1x110 }
+      - { series: 'leader_step_downs_total{job="shop",group="main",node="a",reason="transfer"}', values: 0+1x110 }
+      - { series: 'leader_step_downs_total{job="shop",group="main",node="a",reason="priority"}', values: 0+1x110 }
+      - { series: 'leader_step_downs_total{job="shop",group="main",node="a",reason="jobs"}', values: 0+1x110 }
+      - { series: 'leader_step_downs_total{job="shop",group="main",node="a",reason="ineligible"}', values: 0+1x110 }
+    alert_rule_test:
+      - { alertname: LeadershipFlapping, eval_time: 50m }
+      - alertname: LeadershipFlapping
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: { job: shop, group: main }
+            exp_annotations:
+              summary: Leaders of group main keep stepping down. leader_step_downs_total has the reasons.
+      - { alertname: LeadershipFlapping, eval_time: 100m }

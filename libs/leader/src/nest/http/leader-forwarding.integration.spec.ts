@@ -112,6 +112,20 @@ describe('forwardToLeader', () => {
     },
   );
 
+  it('does not reuse a connection that has led to another member', async () => {
+    let first: unknown;
+    const leader = await listen(({ socket }, response) =>
+      response.writeHead(socket === (first ??= socket) ? 421 : 200).end(),
+    );
+    const url = await memberIn(following(leader), { timeoutMs: 30_000 });
+    const statuses = [];
+
+    for (let count = 0; count < 4; count++)
+      statuses.push(await new Promise((resolve) => get(url, (response) => resolve(response.resume().statusCode))));
+
+    expect(statuses).toEqual([421, 200, 200, 200]);
+  });
+
   it('bypasses a global fetch dispatcher that uses a proxy', async () => {
     const leader = await listen((_, response) => response.end('leader'));
     const url = await memberIn(following(leader), { timeoutMs: 30_000 });
