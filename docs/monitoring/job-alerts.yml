@@ -45,6 +45,13 @@ groups:
         annotations:
           summary: '{{ $labels.name }} does not run, because the leader of group {{ $labels.group }} does not have it.'
 
+      - alert: LeadershipFlapping
+        # The excluded reasons are deployments, operators' transfers, and the takeovers that follow them.
+        expr: round(sum by (cluster, namespace, job, group) (increase(leader_step_downs_total{reason!~"shutdown|transfer|priority|jobs|ineligible"}[30m]))) >= 5
+        keep_firing_for: 5m
+        annotations:
+          summary: Leaders of group {{ $labels.group }} keep stepping down. leader_step_downs_total has the reasons.
+
       - alert: JobOverdue
         # One for each job that matters. Also fires when it hangs or is paused, or no instance is up.
         expr: absent(time() - leader_job_last_success_timestamp_seconds{name="nightly"} < 26 * 3600)
