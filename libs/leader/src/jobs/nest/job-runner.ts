@@ -2,7 +2,6 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { LoggerService } from '@nestjs/common';
 import type { Fence } from '../../group/election/election.js';
 import type { ActiveRun } from '../../group/runtime/group-extension.js';
-import { shortenStack } from '../core/failure-details.js';
 import { targetOf } from '../core/record-name.js';
 import type { GroupJobs } from '../group-jobs.js';
 import type { ObservedRun } from '../job-observers.js';
@@ -10,7 +9,7 @@ import type { JobEnded, JobRun } from '../job-views.js';
 import { isNonRetryable } from '../non-retryable-error.js';
 import type { AttemptAbort, StartedAttempt } from '../ownership/own-attempts.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
-import { errorText } from './error-text.js';
+import { errorText, stackText } from './error-text.js';
 import type { ScheduledMethod } from './scheduled-method.js';
 import { StallWatch } from './stall-watch.js';
 import { WatchedSignal } from './watched-signal.js';
@@ -228,7 +227,7 @@ export class JobRunner {
     if (!isAbort) this.logger.error(`${this.nameOf(run)} failed: ${error}`, stack);
     else if (interruption === leadershipEnded)
       this.logger.log(`${this.nameOf(run)} stopped its run because leadership ended`);
-    const failure = { error, stack: typeof stack === 'string' ? shortenStack(stack) : undefined };
+    const failure = { error, stack: stackText(stack) };
     if (isNonRetryable(thrown)) return { outcome: 'failed', ...failure, isFinal: true };
     if (interruption === undefined || !(isAbort || abort.isUsed)) return { outcome: 'failed', ...failure };
     return { outcome: 'interrupted', ...(isAbort ? { error: `The signal was aborted. ${interruption}` } : failure) };
