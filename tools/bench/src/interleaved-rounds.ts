@@ -29,3 +29,13 @@ export async function interleavedRounds<Contestant, Result>(
   }
   return series.map(({ results }) => results);
 }
+
+/** Gives each contestant `seconds` of load in turns of at most a second, so that none idles long enough to cool down. */
+export async function warmUpInTurns<Contestant>(
+  contestants: readonly Contestant[],
+  seconds: number,
+  load: (contestant: Contestant, seconds: number) => Promise<unknown>,
+): Promise<void> {
+  const turns = Math.ceil(seconds);
+  await interleavedRounds(contestants, turns, (contestant) => load(contestant, seconds / turns), 'warm-up round');
+}

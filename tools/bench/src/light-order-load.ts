@@ -4,14 +4,22 @@ import { connect, type Socket } from 'node:net';
 import { randomProduct } from './bench-store.js';
 import type { LoadOptions } from './http-load.js';
 
-type LightLoadOptions = Pick<LoadOptions, 'url' | 'connections' | 'seconds'>;
+type LightLoadOptions = Pick<LoadOptions, 'url' | 'connections' | 'seconds'> & {
+  /** Returns the next raw request, for a load that mixes reads with the orders. */
+  readonly nextRequest?: () => string;
+};
 
 /**
  * Places orders sequentially on each connection, each for a random toy and with its own key. It uses raw sockets,
  * because a normal HTTP client needs nearly three times the CPU time, which it would take from the service. Resolves to
  * the latencies of the orders acknowledged in time, in ms. Throws if any order is not placed.
  */
-export async function lightOrderLoad({ url, connections, seconds }: LightLoadOptions): Promise<readonly number[]> {
+export async function lightOrderLoad({
+  url,
+  connections,
+  seconds,
+  nextRequest = orderRequest,
+}: LightLoadOptions): Promise<readonly number[]> {
   const { hostname, port } = new URL(url);
   const sockets = await Promise.all(
     Array.from({ length: connections }, async () => {
@@ -23,14 +31,14 @@ export async function lightOrderLoad({ url, connections, seconds }: LightLoadOpt
   const latenciesMs: number[] = [];
   const endsAt = performance.now() + seconds * 1000;
   try {
-    await Promise.all(sockets.map((socket) => orderOver(endsAt, socket, latenciesMs)));
+    await Promise.all(sockets.map((socket) => orderOver(endsAt, socket, latenciesMs, nextRequest)));
   } finally {
     for (const socket of sockets) socket.destroy();
   }
   return latenciesMs;
 }
 
-function orderOver(endsAt: number, socket: Socket, latenciesMs: number[]): Promise<void> {
+function orderOver(endsAt: number, socket: Socket, latenciesMs: number[], nextRequest: () => string): Promise<void> {
   return new Promise((resolve, reject) => {
     let received = '';
     let sentAt = 0;
@@ -38,7 +46,7 @@ function orderOver(endsAt: number, socket: Socket, latenciesMs: number[]): Promi
     const send = (): void => {
       sentAt = performance.now();
       placedBefore = latenciesMs.length;
-      socket.write(orderRequest(), 'latin1');
+      socket.write(nextRequest(), 'latin1');
     };
     socket.setEncoding('latin1');
     socket.on('data', (text: string) => {
@@ -60,7 +68,7 @@ function orderOver(endsAt: number, socket: Socket, latenciesMs: number[]): Promi
   });
 }
 
-function orderRequest(): string {
+export function orderRequest(): string {
   const body = `{"name":"${randomProduct()}","quantity":1}`;
   return `POST /orders HTTP/1.1\r\nhost: shop\r\ncontent-type: application/json\r\nidempotency-key: ${randomUUID()}\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
 }

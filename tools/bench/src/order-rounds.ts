@@ -1,5 +1,5 @@
 import { quantile } from './figures.js';
-import { interleavedRounds, type Schedule } from './interleaved-rounds.js';
+import { interleavedRounds, type Schedule, warmUpInTurns } from './interleaved-rounds.js';
 import { lightOrderLoad } from './light-order-load.js';
 import type { OrderService } from './order-services.js';
 
@@ -29,11 +29,8 @@ export async function measureOrderSeries(
   services: readonly OrderService[],
   { rounds, seconds, warmUpSeconds }: Schedule,
 ): Promise<readonly OrderSeries[]> {
-  await interleavedRounds(
-    services,
-    2,
-    ({ url }) => lightOrderLoad({ url, connections: warmUpConnections, seconds: warmUpSeconds / 2 }),
-    'warm-up round',
+  await warmUpInTurns(services, warmUpSeconds, ({ url }, seconds) =>
+    lightOrderLoad({ url, connections: warmUpConnections, seconds }),
   );
   // Each round measures every connection count, so that the samples of each count are spread over the whole run.
   const turns = connectionCounts.flatMap((connections) => services.map((service) => ({ service, connections })));

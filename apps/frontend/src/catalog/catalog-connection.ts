@@ -1,12 +1,14 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { LeaderDirectory } from '@quorumkit/leader';
 import { CatalogGroupTransport, type Peer, PeerConnections } from '@toystore/cluster';
-import type { HttpTransport } from '@toystore/contracts';
+import { catalogRoutes, type HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, JsonLogger } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { traceTo } from '../nomination/directory-trace.js';
 
 const connections = 32;
+/** Lists are large, and use HTTP. */
+const streamedReads = `${catalogRoutes.products}/`;
 
 /** How often to check which catalog replica leads, so that even an idle cache gets its lease from a new leader. */
 const heartbeatIntervalMs = 500;
@@ -42,7 +44,7 @@ export class CatalogConnection implements OnApplicationBootstrap, OnApplicationS
       trace: traceTo(logger, 'catalog'),
     });
     this.directory.leader$().subscribe((leader) => (this.leader = leader ?? this.leader));
-    const connect = (catalog: Peer): HttpTransport => peers.open(catalog, { connections });
+    const connect = (catalog: Peer): HttpTransport => peers.open(catalog, { connections, streamedReads });
     this.transport = this.hasStandBys
       ? new CatalogGroupTransport({ directory: this.directory, connect })
       : connect(this.leader);

@@ -10,11 +10,12 @@ interface Connected {
   readonly replica: OrderReplica;
 }
 
-/** Orders are sent over a persistent stream connection. Queries are rare and large, and use plain HTTP requests. */
+/** Orders are sent over a persistent stream connection, and lookups over another. Lists are large, and use HTTP. */
 const stream = {
   takes: ({ method, path }: Pick<TransportCall, 'method' | 'path'>) => method === 'POST' && path === orderRoutes.orders,
 };
 
+const streamedReads = `${orderRoutes.orders}/`;
 const connections = 64;
 
 /**
@@ -64,7 +65,7 @@ export class OrderGroupClient implements OrderGroup, OnApplicationShutdown {
   }
 
   private newConnection(id: string, url: string): Connected {
-    const transport = this.peers.open({ id, url }, { connections, stream });
+    const transport = this.peers.open({ id, url }, { connections, stream, streamedReads });
     return { url, transport, replica: new OrderClient(transport, id) };
   }
 }

@@ -58,6 +58,9 @@ const isPossible = hasPostgres && (await canCreateNamespaces());
         1,
         `node tools/lab/dist/main.js toys set ${toy} --quantity 1000000 --env /etc/toystore/store.env`,
       );
+    // The shoppers look up the first order.
+    const first = new ImpatientShoppers(store, machines);
+    await first.untilMorePlaced().finally(() => first.stop());
   });
 
   afterAll(async () => {
@@ -126,7 +129,10 @@ const isPossible = hasPostgres && (await canCreateNamespaces());
       const witness = 6 - sick - other;
       const suspects = fault.isLink ? [sick, other] : [sick];
       const healthy = suspects.map((suspect) => machines.filter((machine) => machine !== suspect));
-      const shoppers = new ImpatientShoppers(store, machines, { paths: ['/orders', '/products/'], pauseMs: 300 });
+      const shoppers = new ImpatientShoppers(store, machines, {
+        paths: ['/orders', '/products/', '/orders/0'],
+        pauseMs: 300,
+      });
       await shoppers.untilMorePlaced();
 
       const repair = await fault.apply({ store, operator, sick, other });

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { until } from '../store-under-test.js';
 import { type Deployment, urlOf } from './deployment.js';
 
-/** One attempt to order or to read a toy. `status` is 0 if the frontend did not respond. */
+/** One attempt to order, or to read a toy or an order. `status` is 0 if the frontend did not respond. */
 interface Attempt {
   readonly url: string;
   readonly name: string;
@@ -24,7 +24,7 @@ const program = `
     for (let turn = 0; isOpen && Date.now() < end; turn++) {
       const name = ['tux', 'fox', 'whale'][turn % 3];
       const began = Date.now();
-      const [target, request] = url.endsWith('/orders') ? [url, { method: 'POST', body: JSON.stringify({ name, quantity: 1 }) }] : [url + name];
+      const [target, request] = url.endsWith('/orders') ? [url, { method: 'POST', body: JSON.stringify({ name, quantity: 1 }) }] : [url.endsWith('/') ? url + name : url];
       const response = await fetch(target, { ...request, signal: AbortSignal.timeout(15_000) }).catch(() => undefined);
       const number = (await response?.json().catch(() => undefined))?.data?.order_number;
       console.log(JSON.stringify({ url, name, status: response?.status ?? 0, number, began, ms: Date.now() - began }));

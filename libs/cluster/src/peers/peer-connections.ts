@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { lookUpHost } from '@quorumkit/leader/internal';
 import { AxiosTransport, type HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
+import { ReadStream } from '../streams/read-stream.js';
 import { StreamTransport, type StreamTransportOptions } from '../streams/stream-transport.js';
 
 export interface Peer {
@@ -15,6 +16,8 @@ interface ConnectionOptions {
   readonly connections: number;
   /** Which calls use the multiplexed connection (`StreamTransport`) instead of HTTP while it is open. Default: none. */
   readonly stream?: Pick<StreamTransportOptions, 'takes' | 'sendsAtOnce'>;
+  /** GET requests below this path pass through `HttpService`, and then use a stream of their own while it is open. */
+  readonly streamedReads?: string;
 }
 
 /** Opens authenticated connections to the store's other processes. */
@@ -27,11 +30,13 @@ export class PeerConnections {
   ) {}
 
   /** Returns a transport to the peer, which connects lazily. The caller must close the transport. */
-  open({ id, url }: Peer, { connections, stream }: ConnectionOptions): HttpTransport {
+  open({ id, url }: Peer, { connections, stream, streamedReads }: ConnectionOptions): HttpTransport {
     const { sign, deriveKey } = this.authenticator.calling;
     const peer = { baseUrl: url, receiver: id };
-    const http = new AxiosTransport(this.http, { ...peer, sign, connections, lookup: lookUpHost });
+    const ends = { ...peer, self: this.settings.nodeId, deriveKey };
+    const alternative = streamedReads === undefined ? undefined : new ReadStream(streamedReads, ends);
+    const http = new AxiosTransport(this.http, { ...peer, sign, connections, lookup: lookUpHost, alternative });
     if (stream === undefined) return http;
-    return new StreamTransport({ ...peer, ...stream, self: this.settings.nodeId, deriveKey, http });
+    return new StreamTransport({ ...ends, ...stream, http });
   }
 }

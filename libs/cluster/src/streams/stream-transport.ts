@@ -87,6 +87,11 @@ export class StreamTransport implements HttpTransport {
     return this.stream.isReady;
   }
 
+  /** @internal Closes the stream unless a call is waiting on it. The next call opens a new one. */
+  closeIfIdle(): void {
+    if (this.stream.inFlight === 0) this.stream.giveUp(new Error('another connection to the peer has failed'));
+  }
+
   async close(): Promise<void> {
     this.stream.close();
     await this.options.http.close();

@@ -3,7 +3,7 @@ import * as https from 'node:https';
 import type { LookupFunction } from 'node:net';
 
 import type { HttpService } from '@nestjs/axios';
-import type { AxiosRequestConfig } from 'axios';
+import type { AxiosAdapter, AxiosRequestConfig } from 'axios';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
@@ -29,6 +29,15 @@ export interface AxiosTransportOptions extends TransportOptions {
   readonly connections?: number;
   /** Resolves the peer's host name. Default: `dns.lookup`. */
   readonly lookup?: LookupFunction;
+  /** @internal Another connection to the same peer, which carries some calls in place of axios's HTTP adapter. */
+  readonly alternative?:
+    | {
+        /** @param original - The request before the interceptors have run. */
+        adapterFor(call: TransportCall, original: AxiosRequestConfig): AxiosAdapter | undefined;
+        closeIfIdle(): void;
+        close(): Promise<void>;
+      }
+    | undefined;
 }
 
 type AbortReason = 'deadline' | 'caller';
@@ -108,15 +117,21 @@ export class AxiosTransport implements HttpTransport {
     for (const abort of this.inFlight) abort.abort();
     this.agent.destroy();
     this.repeatAgent.destroy();
+    await this.options.alternative?.close();
   }
 
   /** If one connection is dead or leads to another process, the others probably do the same. */
   private closeIdleConnections(): void {
     for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
+    this.options.alternative?.closeIfIdle();
   }
 
   private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
-    const reply = await this.httpService.axiosRef.request<Buffer>(this.configOf(call, prepared, exchange));
+    const { axiosRef } = this.httpService;
+    const config = this.configOf(call, prepared, exchange);
+    // An adapter that the application has chosen replaces axios's list of built-in ones, and must see every call.
+    if (Array.isArray(axiosRef.defaults.adapter)) config.adapter = this.options.alternative?.adapterFor(call, config);
+    const reply = await axiosRef.request<Buffer>(config);
     return { status: reply.status, headers: reply.headers as TransportAnswer['headers'], body: reply.data };
   }
 

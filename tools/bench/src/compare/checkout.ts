@@ -27,12 +27,17 @@ export async function withStorePair<T>(
   [current, baseline]: Pair<string>,
   measure: (stores: Pair<LocalStore>) => Promise<T>,
   env: Record<string, string> = {},
+  products?: readonly string[],
 ): Promise<T> {
   const [startCurrent, startBaseline] = [await startStoreOf(current), await startStoreOf(baseline)];
-  return withStore((first) => withStore((second) => measure([first, second]), { env, start: startBaseline }), {
-    env,
-    start: startCurrent,
-  });
+  return withStore(
+    (first) => withStore((second) => measure([first, second]), { env, products, start: startBaseline }),
+    {
+      env,
+      products,
+      start: startCurrent,
+    },
+  );
 }
 
 export async function startStoreOf(checkout: string): Promise<typeof startStore> {

@@ -4,7 +4,7 @@ import { findFreeBasePort, type LocalStore } from '@toystore/lab';
 import { pidOf } from '../bench-store.js';
 import { killLeaderOnce } from '../failover.js';
 import { type LoadFigures, loadGet } from '../http-load.js';
-import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
+import { interleavedRounds, type Schedule, warmUpInTurns } from '../interleaved-rounds.js';
 import { whileOrdering } from '../order-load.js';
 import { measureOrderSeries, orderConditions } from '../order-rounds.js';
 import { storeService } from '../order-services.js';
@@ -16,8 +16,18 @@ import { budgets, type Compared, type Comparison } from './comparison.js';
 import { experiment } from './experiment.js';
 import { hits } from './hits.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
+import { shopping } from './shopping.js';
 
-export const measureNames = ['orders', 'reads', 'hits', 'experiment', 'startup', 'restart', 'failover'] as const;
+export const measureNames = [
+  'orders',
+  'reads',
+  'shopping',
+  'hits',
+  'experiment',
+  'startup',
+  'restart',
+  'failover',
+] as const;
 export type MeasureName = (typeof measureNames)[number];
 
 export interface CompareSchedule extends Schedule {
@@ -31,6 +41,7 @@ type Measure = (checkouts: Pair<string>, schedule: CompareSchedule) => Promise<C
 export const measures: Readonly<Record<MeasureName, Measure>> = {
   orders,
   reads,
+  shopping,
   hits,
   experiment,
   startup,
@@ -66,7 +77,7 @@ async function reads(checkouts: Pair<string>, schedule: Schedule): Promise<Compa
   const [current = [], baseline = []] = await withStorePair(
     checkouts,
     async (stores) => {
-      await interleavedRounds(stores, 1, (store) => read(store, warmUpSeconds), 'warm-up round');
+      await warmUpInTurns(stores, warmUpSeconds, read);
       return interleavedRounds(stores, schedule.rounds, (store) => read(store, seconds));
     },
     // The same setting as in `bench cache`: request logging is not part of the comparison.
