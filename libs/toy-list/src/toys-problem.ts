@@ -13,6 +13,8 @@ export interface ToyProblem {
   readonly where: string;
   readonly wanted: string;
   readonly choices?: readonly Choice[];
+  /** How to proceed if no option is probably right. */
+  readonly advice?: string | undefined;
 }
 
 /** A toy list has problems that prevent any further check. */

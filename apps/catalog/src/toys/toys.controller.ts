@@ -78,7 +78,8 @@ export class ToysController {
       throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
     if (list.length > toyListBytesMax)
       throw invalidList(`it has ${list.length} bytes, and a toy list may have at most ${toyListBytesMax}`);
-    const file = await this.parser.parse(list, { options: optionsInQuery(query) });
+    const existing = new Map(this.machine.ledger.list().map(({ name, priceCents }) => [name, priceCents]));
+    const file = await this.parser.parse(list, { options: optionsInQuery(query), existing });
     if (file.kind === 'valid') return file;
     const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
     throw invalidList(`\n${lines.join('\n')}`);

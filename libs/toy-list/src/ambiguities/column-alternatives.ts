@@ -1,5 +1,6 @@
 import { folded } from '../cells/folded.js';
-import { discountHeader } from '../table/column-words.js';
+import { suggestsRole } from '../table/column-candidates.js';
+import { discountHeader, suggests } from '../table/column-words.js';
 import { isForSale, statusOf } from '../table/status-words.js';
 import type { Role, ToyColumns } from '../table/toy-columns.js';
 import { type Choice, samples } from '../toys-problem.js';
@@ -41,19 +42,18 @@ export function priceAlternatives(
   const price = roles.get('price')?.[0] ?? -1;
   const ignore = { options: header.option('ignore', offset), effect: 'if it does not change what customers pay' };
   if (discountHeader.test(word)) return [ignore, ...as('discount', 'if it is an amount to subtract from the price')];
+  if (!suggests.price.test(word)) return empty.has(price) ? [] : [ignore];
   const instead = as('price', `if customers pay it instead of ${header.quoted(price)}`);
   if (empty.has(price)) return [...instead, ignore];
   const hasGaps = cells.some((cell) => !/[1-9]/.test(cell));
   return [ignore, ...(hasGaps ? as('sale-price', 'if customers pay it in the rows that have one') : instead)];
 }
 
-export function stockAlternatives({ offset }: Column, { header, roles }: ToyColumns): readonly Choice[] {
-  const stocks = [...(roles.get('quantity') ?? []), offset];
-  return [
-    { options: header.option('ignore', offset), effect: 'if it does not add to the stock' },
-    {
-      options: stocks.map((each) => header.option('column', each, { role: 'quantity' })).join(' '),
-      effect: 'if it is further stock for sale',
-    },
-  ];
+export function stockAlternatives({ offset, word }: Column, { header, roles, empty }: ToyColumns): readonly Choice[] {
+  const stocks = roles.get('quantity') ?? [];
+  const ignore = { options: header.option('ignore', offset), effect: 'if it does not add to the stock' };
+  const options = [...stocks, offset].map((each) => header.option('column', each, { role: 'quantity' })).join(' ');
+  const add = suggestsRole(word, 'quantity') ? [{ options, effect: 'if it is further stock for sale' }] : [];
+  // Ignoring the only numbers would lead to an offer of --default-quantity.
+  return stocks.length > 0 && stocks.every((each) => empty.has(each)) ? add : [ignore, ...add];
 }

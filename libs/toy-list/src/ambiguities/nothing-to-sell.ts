@@ -2,7 +2,13 @@ import { folded, matchesPattern } from '../cells/folded.js';
 import { decidingCells, type RowSelection, whyNoToy } from '../rows/rows-for-sale.js';
 import type { ToyFigures } from '../rows/toy-figures.js';
 import { toyNameOf } from '../rows/toy-name.js';
-import { candidateColumns, candidatesMax, columnChoice, stockForAll } from '../table/column-candidates.js';
+import {
+  candidateColumns,
+  candidatesMax,
+  columnChoice,
+  mayHaveStock,
+  stockForAll,
+} from '../table/column-candidates.js';
 import type { ListOptions } from '../table/list-options.js';
 import type { ProductRow } from '../table/product-rows.js';
 import { isForSale } from '../table/status-words.js';
@@ -43,11 +49,11 @@ export function otherColumnChoices(
   };
   const role = requiredRoles.find((each) => !assigned.has(each) && sold.every(fails[each]));
   if (role === undefined || sold.length === 0) return [];
-  if (role === 'quantity')
+  const rows = sold.map(({ row }) => row);
+  if (role === 'quantity' && !mayHaveStock(header, rows, options))
     return (roles.get(role) ?? []).map((offset) => ({
       ...stockForAll,
       options: `${header.option('ignore', offset)} ${stockForAll.options}`,
     }));
-  const rows = sold.map(({ row }) => row);
   return candidateColumns(header, rows, role, options).map((each) => columnChoice(header, role, each));
 }

@@ -6,10 +6,10 @@ import { optionsInSetting } from '../table/list-options.js';
 describe('the toy list import with options', () => {
   const sheet = 'Spis\nTowar;Sklep A;Sklep B;Kwota;W ofercie\nBąk;1;2;2,00 zł;tak\nBęben;4;;5,00 zł;nie\n';
 
-  it('suggests --column options for a file with unknown headers, and imports the file once they are given', () => {
+  it('lists the columns of a file with unknown headers, and imports the file once they are named', () => {
     const options = '--column name=towar --column "quantity=Sklep *" --column price=#4 --only "W ofercie=TAK"';
 
-    expect(messageOf(sheet)).toContain('--column "name=Towar"   ("Bąk", "Bęben")');
+    expect(messageOf(sheet)).toContain('Unused columns: "Towar" ("Bąk", "Bęben")');
     expect(toysOf(sheet, options)).toEqual(['Bąk 3 200']);
     expect(toyListReadingLines(readingOf(sheet, options))).toEqual([
       'Columns used: "Towar" as name, "Sklep A" as quantity, "Sklep B" as quantity, "Kwota" as price, "W ofercie" as filter.',

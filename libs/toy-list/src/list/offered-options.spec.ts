@@ -1,27 +1,44 @@
 import { describe, expect, it } from '@jest/globals';
-import { followOffers, readingOf, suggestionsFor, toysOf } from '../testing/read-list.js';
+import { followOffers, messageOf, readingOf, suggestionsFor, toysOf } from '../testing/read-list.js';
 
 const csv = (rows: string): string => `${rows.replaceAll(' / ', '\n')}\n`;
 
 describe('the options that a rejected list offers', () => {
   it.each([
-    ['a cost among other columns', 'Name,Quantity,Cost,Brand / Top,3,2.50,A'],
-    ['unknown headers', 'Lelu,Hinta,Kpl / Top,2.50,3'],
+    ['unknown headers', 'Article,Our price,Units / Top,2.50,3'],
     ['a repeated column', 'name,quantity,price,price / Top,3,2.50,4'],
-    ['an empty price column', 'name,quantity,price,cost / Top,3,,2.50'],
     ['an empty name column', 'name,quantity,price,title / ,3,2.50,Top'],
-    ['no header', 'Drum,1,5 / Top,3,2.50'],
     ['only drafts', 'name,quantity,price,status,published / Top,3,2.50,draft,0 / Drum,1,5,archived,0'],
     ['an invalid row before its duplicate', 'name,quantity,price / Top,3,ask / Top,3,2.50'],
     ['an unclosed quote', 'name,quantity,price /  / "Bär,1,5 / "Top",3,2.50'],
     ['a malformed parent', 'title,option1 value,qty,price / Top,,3,2.50 / Drum,S,1,5,99 / ,L,1,6'],
-    ['a sale price in other rows', 'name,quantity,cost,sale price / Top,3,2.50, / ,1,5,4'],
     ['an unrelated flag', 'name,quantity,price,Online only (0 = No) / Top,3,2.50,0 / Drum,1,ask,1'],
     ['two discounts', 'name,quantity,price,discount,rabatt / Top,3,5,50%,10%'],
   ])('lead to the usable row of a list with %s', (_what, rows) => {
     expect(suggestionsFor(csv(rows))).not.toEqual([]);
     expect(followOffers(csv(rows)).toys).toEqual(['Top 3 250']);
   });
+
+  it.each([
+    ['Name,Quantity,Cost,Brand / Top,3,2.50,A', '"Cost" ("2.50")', 'price=Cost'],
+    ['name,quantity,price,cost / Top,3,,2.50', '"cost" ("2.50")', 'price=cost'],
+    ['Lelu,Hinta,Kpl / Top,2.50,3', '"Hinta" ("2.50"), "Kpl" ("3")', 'name=Lelu price=Hinta quantity=Kpl'],
+    ['name,price,Kpl / Top,2.50,3', '"Kpl" ("3")', 'quantity=Kpl'],
+    ['name,price,stock,Kpl / Top,2.50,,3', '"Kpl" ("3"', 'quantity=Kpl'],
+  ])('are none for %s, whose unused columns are shown and can be named', (rows, shown, columns) => {
+    expect(suggestionsFor(csv(rows))).toEqual([]);
+    expect(messageOf(csv(rows))).toContain(shown);
+    expect(toysOf(csv(rows), columns.replace(/\S+/g, '--column $&'))).toEqual(['Top 3 250']);
+  });
+
+  it.each(['Image Position', 'Image ID', 'Weight'])(
+    'do not turn the rows of one toy into several by their %s',
+    (name) => {
+      expect(followOffers(csv(`name,quantity,price,${name} / Top,3,2.50,1 / Top,3,2.50,2`)).toys).toEqual([
+        'Top 3 250',
+      ]);
+    },
+  );
 
   const row =
     (cells: string) =>
@@ -37,9 +54,9 @@ describe('the options that a rejected list offers', () => {
   const faults = [
     ...['B,Drum,2,6', 'C,Car,1,3.456789', 'E,Elk,1,ask', 'F,Fox,,1', 'G,Gnu,1,2,99', 'H,"Hen,1,1'].map(row),
     ...['I,chèvre,1,1', `J,${'Jeep '.repeat(20)},1,1`, ',Total,4,'].map(row),
-    header('price', 'Cost'),
-    header('quantity', 'Kpl'),
-    header('name', 'Lelu'),
+    header('price', 'Our price'),
+    header('quantity', 'Units'),
+    header('name', 'Article'),
     column('Status', 'active', "it's $new"),
     column('Trade price', '1.50', '9'),
     column('Fragile', 'no', 'yes'),
@@ -56,7 +73,7 @@ describe('the options that a rejected list offers', () => {
         );
         const list = Buffer.from(lines.join('\n'), 'latin1');
 
-        expect(followOffers(list).toys[0]).toMatch(/^Top (\(T\) )?3 /);
+        expect(followOffers(list).toys[0]).toMatch(/^Top (\(T\) )?3 250$/);
         expect(followOffers(list, '', -1).toys).not.toEqual([]);
       }
     },

@@ -1,6 +1,9 @@
 import { type ProductDetails, productsMax, toyListBytesMax, type ToyListReading } from '@toystore/contracts';
 import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-parents.js';
+import type { ExistingToys } from '../rows/list-names.js';
+import { describeUnused } from '../table/column-candidates.js';
 import { type GivenOptions, type ListOptions, readListOptions } from '../table/list-options.js';
+import { pricesSetToCost, renamedToys } from './catalog-conflicts.js';
 import { listReading } from './list-reading.js';
 import { withWarnings } from './list-warnings.js';
 import { excludedRowChoices, otherColumnChoices } from '../ambiguities/nothing-to-sell.js';
@@ -37,6 +40,8 @@ interface ParseOptions {
   /** The encoding of the bytes, unless the options name one. By default it is detected. */
   readonly encoding?: string | undefined;
   readonly options?: GivenOptions;
+  /** The catalog that the list is for. By default, it is empty. */
+  readonly existing?: ExistingToys;
 }
 
 const problemsMax = 25;
@@ -49,18 +54,21 @@ const rowsMax = 5 * productsMax;
  * Reads a toy list from the bytes or the text of a CSV file. The list is invalid as a whole if a row cannot be read, or
  * if an unused column could change what is sold and no import option says how to treat that column.
  */
-export function parseToys(list: Uint8Array | string, { encoding, options = {} }: ParseOptions = {}): ParsedList {
+export function parseToys(
+  list: Uint8Array | string,
+  { encoding, options = {}, existing = new Map() }: ParseOptions = {},
+): ParsedList {
   try {
     const text =
       typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, options.encoding?.at(-1) ?? encoding);
-    return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options));
+    return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options), existing);
   } catch (error) {
     if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
     throw error;
   }
 }
 
-function readToys(text: string, options: ListOptions): ParsedList {
+function readToys(text: string, options: ListOptions, existing: ExistingToys): ParsedList {
   const { header, rows, above } = findToyTable(text, rowsMax, options);
   const columns = assignColumns(header, rows, options);
   const selection = selectRows(rows, columns);
@@ -89,11 +97,11 @@ function readToys(text: string, options: ListOptions): ParsedList {
     return { kind: 'invalid', problems: shortened(undecided), reading: listReading(columns, { skipped }) };
 
   const figures = new ToyFigures(selection.sold, columns, options);
-  const { toys, problems, ...read } = readToyRows(selection, { columns, figures, options });
+  const context = { columns, figures, options, existing };
+  const { toys, problems, ...read } = readToyRows(selection, context);
   const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted, currency: figures.currency };
   const reading = listReading(columns, findings);
-  if (toys.length === 0)
-    return { kind: 'invalid', problems: shortened(whyNoToys(selection, { columns, figures, options })), reading };
+  if (toys.length === 0) return { kind: 'invalid', problems: shortened(whyNoToys(selection, context)), reading };
   const canSkip = !problems.some(({ choices = [] }) => choices.some((choice) => choice.revealsVariants));
   if (problems.length > 0)
     return { kind: 'invalid', problems: shortened(offering(problems, canSkip ? [skipInvalid] : [])), reading };
@@ -103,6 +111,8 @@ function readToys(text: string, options: ListOptions): ParsedList {
     sold: selection.sold.filter(({ row }) => !unusable.has(row.line)),
   });
   if (totals.length > 0) return { kind: 'invalid', problems: shortened(totals), reading };
+  const conflicts = [...renamedToys(selection.sold, context), ...pricesSetToCost(toys, context)];
+  if (conflicts.length > 0) return { kind: 'invalid', problems: shortened(conflicts), reading };
   const bytes = toys.reduce((sum, toy) => sum + Buffer.byteLength(JSON.stringify(toy)) + 1, 0);
   if (bytes > storedBytesMax)
     throw new ToyListError({
@@ -122,8 +132,13 @@ function whyNoToys(selection: RowSelection, context: Parameters<typeof readToyRo
   if (problems.some(({ choices = [] }) => choices.length > 0)) return problems;
   // A valid row counts as a duplicate of an invalid one until that one is skipped.
   const { toys } = readToyRows(selection, { ...context, options: { ...options, skipInvalid: true } });
+  const advice = describeUnused(
+    columns.header,
+    selection.sold.map(({ row }) => row),
+    [...columns.roles.values()].flat(),
+  );
   return offering(
-    problems.length > 0 ? problems : [allSkipped],
+    problems.length > 0 ? problems.map((problem) => ({ ...problem, advice })) : [allSkipped],
     toys.length > 0
       ? [skipInvalid]
       : [...otherColumnChoices(selection.sold, context), ...excludedRowChoices(columns, selection)],

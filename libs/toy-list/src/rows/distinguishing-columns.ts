@@ -4,9 +4,10 @@ import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
 import type { ProductRow } from '../table/product-rows.js';
 import type { ToyColumns } from '../table/toy-columns.js';
 import type { Choice } from '../toys-problem.js';
+import { mentions, type ToyName } from './toy-name.js';
 
-/** Longer values, such as descriptions, are not offered as a part of a name. */
-const valueLengthMax = 40;
+/** An export may have one row for each photo of a product. */
+const photoHeader = /image|photo|picture|media|bild|foto/;
 
 /** Rows that have the same name, or no name. */
 interface Clash {
@@ -15,12 +16,17 @@ interface Clash {
   readonly cellsIn: (offset: number) => readonly string[];
 }
 
-/** Suggests columns, such as the colour, to append to toy names so that duplicate or empty names become unique. */
+/**
+ * Suggests columns, such as the colour, to append to toy names so that duplicate or empty names become unique.
+ *
+ * @param known - For each row, the catalog's toy that it means. A column that would rename one is not suggested.
+ */
 export function distinguishingChoices(
   rows: readonly ProductRow[],
   names: readonly string[],
   columns: ToyColumns,
   skipped: readonly RowRemark[],
+  known: readonly (ToyName | undefined)[],
 ): readonly Choice[] {
   const { header, roles, dismissed, assigned } = columns;
   const skippedNames = new Set(skipped.map(({ name }) => name));
@@ -31,8 +37,17 @@ export function distinguishingChoices(
       hasParent: skippedNames.has(name ?? '') || group.some(([, { kind }]) => kind === 'variant'),
       cellsIn: (offset) => group.map(([, { row }]) => row.cells[offset] ?? ''),
     }));
+  if (clashes.length === 0) return [];
   const used = new Set([...roles].flatMap(([role, offsets]) => (role === 'product' ? [] : offsets)));
-  const free = [...header.cells.keys()].filter((offset) => !used.has(offset) && !dismissed.has(offset));
+  const renames = (offset: number): boolean =>
+    known.some((name, index) => {
+      const cell = rows[index]?.row.cells[offset];
+      return name !== undefined && cell && !mentions(name.product, cell);
+    });
+  const photos = header.matching(photoHeader);
+  const free = [...header.cells.keys()].filter(
+    (offset) => !used.has(offset) && !dismissed.has(offset) && !photos.includes(offset) && !renames(offset),
+  );
   const identifiers = [...(roles.get('product') ?? []), ...header.matching(identifierHeader)];
   const differs = (offset: number): boolean =>
     clashes.some(({ name, cellsIn }) =>
@@ -42,7 +57,13 @@ export function distinguishingChoices(
     .filter((offset) => free.includes(offset) && !identifiers.includes(offset))
     .slice(0, 4)
     .filter(differs);
-  const offsets = options.length > 0 ? options : bestSeparator(clashes, free, identifiers);
+  const offsets =
+    options.length > 0
+      ? options
+      : bestSeparator(
+          clashes,
+          identifiers.filter((offset) => free.includes(offset)),
+        );
   if (offsets.length === 0) return [];
   // A column in --column loses its detected role, and a handle must keep linking the rows of a product.
   const handles = assigned.has('product') ? [] : offsets.filter((offset) => roles.get('product')?.includes(offset));
@@ -64,23 +85,17 @@ export function distinguishingChoices(
   ];
 }
 
-/** Returns the column that tells the most products with one title apart. An identifier wins a tie. */
-function bestSeparator(
-  clashes: readonly Clash[],
-  free: readonly number[],
-  identifiers: readonly number[],
-): readonly number[] {
+/** Returns the identifier column that tells the most products with one title apart. */
+function bestSeparator(clashes: readonly Clash[], identifiers: readonly number[]): readonly number[] {
   const countFor = (offset: number): number => {
     // With an option, a row without a name would become a variant of the row above it.
     if (clashes.some(({ name, cellsIn }) => name === '' && cellsIn(offset).some((cell) => cell !== ''))) return 0;
-    const fits = (cell: string): boolean =>
-      cell !== '' && (identifiers.includes(offset) || cell.length <= valueLengthMax);
     return clashes.reduce(
-      (sum, { cellsIn }) => sum + (cellsIn(offset).every(fits) ? new Set(cellsIn(offset)).size - 1 : 0),
+      (sum, { cellsIn }) => sum + (cellsIn(offset).every(Boolean) ? new Set(cellsIn(offset)).size - 1 : 0),
       0,
     );
   };
-  return [...new Set([...identifiers.filter((offset) => free.includes(offset)), ...free])]
+  return identifiers
     .map((offset) => ({ offset, count: countFor(offset) }))
     .filter(({ count }) => count > 0)
     .sort((a, b) => b.count - a.count)

@@ -1,4 +1,5 @@
 import { parsePriceCents, priceCentsMax } from '@toystore/contracts';
+import { mayHaveStock } from '../table/column-candidates.js';
 import { percentHeader } from '../table/column-words.js';
 import { type Decimal, type DecimalMark, readNumber, settle } from '../cells/decimal-number.js';
 import { folded } from '../cells/folded.js';
@@ -33,6 +34,8 @@ export class ToyFigures {
   readonly currency: string | undefined;
   private readonly mark: DecimalMark | undefined;
   private readonly headerCurrency: string | undefined;
+  /** Whether the stock column has no number, while an unused column could be the stock. */
+  private readonly mayHaveOtherStock: boolean;
 
   constructor(
     rows: readonly ProductRow[],
@@ -43,6 +46,16 @@ export class ToyFigures {
     const first = rows.find((row) => this.currenciesOf(row).length > 0);
     this.currency = first && this.currenciesOf(first)[0];
     const hasNoDecimals = ['JPY', 'KRW', '¥'].includes(this.currency ?? '');
+    const hasCounts = rows.some(({ row }) => /\p{N}/u.test(cellsOf(row, columns, 'quantity').join()));
+    const used = [...columns.roles.values()].flat();
+    this.mayHaveOtherStock =
+      !hasCounts &&
+      mayHaveStock(
+        columns.header,
+        rows.map(({ row }) => row),
+        options,
+        used,
+      );
     this.mark = options.decimalMark ?? this.provenMark(rows) ?? (hasNoDecimals ? '.' : undefined);
   }
 
@@ -57,7 +70,7 @@ export class ToyFigures {
       const value = this.options.defaultQuantity;
       if (value !== undefined) return { value, note: `it has no stock count, so its stock is ${value}` };
       const wanted = isUntracked ? 'a real count, but the stock of this product is not tracked' : wantedQuantity;
-      return wrong(each, 'quantity', cells[0] ?? '', wanted, [defaultQuantity]);
+      return wrong(each, 'quantity', cells[0] ?? '', wanted, this.mayHaveOtherStock ? [] : [defaultQuantity]);
     }
     let sum = 0;
     for (const cell of counted) {

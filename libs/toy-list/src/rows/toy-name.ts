@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { decodeHTMLStrict } from 'entities';
 import { fromSpreadsheetText, productNameLengthMax } from '@toystore/contracts';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
-import { cellsOf, type ToyColumns } from '../table/toy-columns.js';
+import type { Role, ToyColumns } from '../table/toy-columns.js';
 
 /** A toy's product name and variant options, kept separate so that shortening a long name preserves the options. */
 export interface ToyName {
@@ -15,24 +15,46 @@ export interface ToyName {
 const noOption = /^(?:default title|regular)?$/i;
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
-/** Builds a toy's name from a CSV row. A variant's options (such as size) are appended unless the name has them. */
+export interface VariantOption {
+  /** The offset of the option's column. */
+  readonly column: number;
+  readonly value: string;
+  readonly isInTitle: boolean;
+}
+
+export interface NameParts {
+  readonly product: string;
+  readonly options: readonly VariantOption[];
+}
+
+/** Builds a toy's name from one CSV row. A variant's options (such as size) are appended unless the name has them. */
 export function toyNameOf(each: ProductRow, columns: ToyColumns): ToyName {
+  return nameWith(namePartsOf(each, columns), ({ isInTitle }) => !isInTitle);
+}
+
+export function nameWith({ product, options }: NameParts, isAppended: (option: VariantOption) => boolean): ToyName {
+  const values = options.filter(isAppended).map(({ value }) => value);
+  return { product, suffix: product === '' || values.length === 0 ? '' : ` (${values.join(', ')})` };
+}
+
+export function namePartsOf(each: ProductRow, columns: ToyColumns): NameParts {
   const { row, kind } = each;
   // HTML entities are not decoded in this store's own CSV format, because a toy may be called "&amp;".
   const text = (cell: string): string =>
     (columns.isPlain ? cell : decodeHTMLStrict(cell).trim()).replace(/[\u00a0\u2007\u202f]/g, ' ').normalize('NFC');
   const product = text(fromSpreadsheetText(inheritedCell(each, columns.roles.get('name')?.[0] ?? -1)));
-  const optionsIn = (cells: readonly string[]): readonly string[] =>
-    cells.flatMap(optionValues).flatMap((cell) => (noOption.test(cell) ? [] : [text(cell)]));
-  const variant = optionsIn(cellsOf(row, columns, 'variant-name'));
-  const values = optionsIn([
-    ...(kind === 'variant' ? cellsOf(row, columns, 'choice') : []),
-    ...cellsOf(row, columns, 'option'),
-  ]);
-  const options = [...variant, ...values.filter((value) => !variant.some((name) => mentions(name, value)))].filter(
-    (option) => !mentions(product, option),
-  );
-  return { product, suffix: product === '' || options.length === 0 ? '' : ` (${options.join(', ')})` };
+  const optionsIn = (role: Role): readonly VariantOption[] =>
+    (columns.roles.get(role) ?? []).flatMap((column) =>
+      optionValues(row.cells[column] ?? '')
+        .flatMap((cell) => (noOption.test(cell) ? [] : [text(cell)]))
+        .map((value) => ({ column, value, isInTitle: mentions(product, value) })),
+    );
+  const variant = optionsIn('variant-name');
+  const others = [...(kind === 'variant' ? optionsIn('choice') : []), ...optionsIn('option')];
+  return {
+    product,
+    options: [...variant, ...others.filter(({ value }) => !variant.some((name) => mentions(name.value, value)))],
+  };
 }
 
 /** BigCommerce writes all options into one cell, such as `Type=Swatch|Name=Colour|Value=red`. */
@@ -43,7 +65,7 @@ function optionValues(cell: string): readonly string[] {
 }
 
 /** Whether the name has the option value as a whole word: `Kite - red, L` has the size L, and `Lego` does not. */
-function mentions(name: string, option: string): boolean {
+export function mentions(name: string, option: string): boolean {
   const wordsIn = (text: string): string => ` ${(text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [text]).join(' ')} `;
   return wordsIn(name).includes(wordsIn(option));
 }

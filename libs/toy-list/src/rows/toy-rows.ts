@@ -6,14 +6,15 @@ import {
   type RowRemark,
   StockItem,
 } from '@toystore/contracts';
+import { describeUnused } from '../table/column-candidates.js';
 import { distinguishingChoices } from './distinguishing-columns.js';
-import type { ListOptions } from '../table/list-options.js';
+import { listNames, type NamingContext, unambiguousIn } from './list-names.js';
 import type { RowSelection } from './rows-for-sale.js';
 import { isTotalRow } from './total-row.js';
-import { cellOf, type ToyColumns } from '../table/toy-columns.js';
+import { cellOf } from '../table/toy-columns.js';
 import { readDetails } from './toy-details.js';
 import type { ToyFigures } from './toy-figures.js';
-import { isTooLong, shortenedNames, toyNameOf } from './toy-name.js';
+import { isTooLong } from './toy-name.js';
 import { type Choice, clipped, quoted, type ToyProblem } from '../toys-problem.js';
 
 export type Toy = Readonly<StockItem>;
@@ -34,18 +35,27 @@ const shorten: Choice = {
 /** Turns the rows that are for sale into toys, and collects the problems of all rows. */
 export function readToyRows(
   { sold: rows, skipped }: RowSelection,
-  { columns, figures, options }: { columns: ToyColumns; figures: ToyFigures; options: ListOptions },
+  context: NamingContext & { readonly figures: ToyFigures },
 ): ToyRows {
+  const { columns, figures, options, existing } = context;
   const result: ToyRows = { toys: [], problems: [], skipped: [], adjusted: [] };
-  const parts = rows.map((row) => toyNameOf(row, columns));
+  const parts = listNames(rows, context);
   const fullNames = parts.map(({ product, suffix }) => product + suffix);
-  const names = options.longNames === 'shorten' ? shortenedNames(parts) : fullNames;
   const lineOfName = new Map<string, number>();
-  const distinguishing = distinguishingChoices(rows, fullNames, columns, skipped);
+  const distinguishing = distinguishingChoices(rows, fullNames, columns, skipped, unambiguousIn(existing, parts));
+  const unused = describeUnused(
+    columns.header,
+    rows.map(({ row }) => row),
+    [...columns.roles.values()].flat(),
+  );
+  const advice =
+    distinguishing.length > 0
+      ? undefined
+      : `If these rows are different toys, edit their names, as in "Kite (green)". ${unused}`.trim();
 
   for (const [offset, each] of rows.entries()) {
     const { line } = each.row;
-    const text = names[offset] ?? '';
+    const text = parts[offset]?.text ?? '';
     const remark = (reason: string): RowRemark => ({ line, name: clipped(text), reason });
     if (options.longNames === 'skip' && isTooLong(text)) {
       result.skipped.push(remark(`its name is longer than ${productNameLengthMax} characters (--long-names)`));
@@ -77,7 +87,7 @@ export function readToyRows(
         problems.push({ where, wanted: productNameRule, choices });
       }
       if (earlier !== undefined)
-        problems.push({ where, wanted: `different from that of line ${earlier}`, choices: distinguishing });
+        problems.push({ where, wanted: `different from that of line ${earlier}`, choices: distinguishing, advice });
       problems.push(...[quantity.problem, price.problem].filter((problem) => problem !== undefined));
     }
 

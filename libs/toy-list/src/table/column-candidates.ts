@@ -10,6 +10,8 @@ import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns
 
 /** The maximum number of columns that an error offers for one role. */
 export const candidatesMax = 8;
+const columnsDescribedMax = 20;
+const rowsDescribedMax = 100;
 
 export const stockForAll: Choice = { options: '--default-quantity 10', effect: 'give every toy a stock of 10' };
 
@@ -19,8 +21,8 @@ interface CandidateColumn {
   readonly values: readonly string[];
 }
 
-/** Returns the unused columns whose values would fit a role, the likeliest first. */
-export function candidateColumns(
+/** Returns the unused columns whose values would fit a role. */
+function fittingColumns(
   header: ListHeader,
   rows: readonly Row[],
   role: RequiredRole,
@@ -34,32 +36,63 @@ export function candidateColumns(
     role === 'name'
       ? /\p{L}{2}/u.test(cell) && readPriceCell(cell)?.currency === undefined && flagOf(folded(cell)) === undefined
       : /^\D{0,4}\d[\d\s.,']*\D{0,4}$/.test(cell);
-  const hint = role === 'name' ? /name|title|nom|naam|nazwa|名|item|artic|artik|produ|descr|design/ : suggests[role];
-  const isOther = (word: string): boolean =>
-    [suggests.setting, formerPriceHeader, identifierHeader].some((pattern) => pattern.test(word)) ||
-    (!hint.test(word) && suggests.descriptive.test(word));
-  const fitting = header.words
-    .map((word, offset) => {
-      const values = [...new Set(rows.map(({ cells }) => cells[offset] ?? ''))].filter((cell) => cell !== '');
-      return { offset, word, values };
-    })
-    .filter(({ offset, values }) => !taken.includes(offset) && values.some((cell) => fits(cell.slice(0, 80))));
-  const plausible = fitting.filter(({ word }) => !isOther(word));
-  const hinted = plausible.filter(({ word }) => hint.test(word));
-  if (role === 'name')
-    return ([hinted, plausible, fitting].find(({ length }) => length > 0) ?? []).slice(0, candidatesMax);
-  if (role === 'quantity') return (hinted.length > 0 ? hinted : plausible).slice(0, candidatesMax);
-  // A list needs a price, so a cost or a list price is offered too. An id, a weight or a stock count is not.
-  const amounts = fitting.filter(
-    ({ word }) =>
-      hint.test(word) || ![identifierHeader, suggests.descriptive, suggests.quantity].some((other) => other.test(word)),
-  );
+  return filledColumns(header, rows, taken).filter(({ values }) => values.some((cell) => fits(cell.slice(0, 80))));
+}
+
+/** Returns the unused columns whose header suggests a role and whose values fit it. */
+export function candidateColumns(
+  header: ListHeader,
+  rows: readonly Row[],
+  role: RequiredRole,
+  options: ListOptions,
+): readonly CandidateColumn[] {
   const isReduction = ({ word, offset }: CandidateColumn): boolean =>
     discountHeader.test(word) || (salePriceHeader.test(word) && rows.some(({ cells }) => !cells[offset]));
-  const rank = (each: CandidateColumn): number =>
-    2 * Number(isReduction(each)) - Number(each.values.some((cell) => /[.,]\d|\p{Sc}/u.test(cell)));
-  const likely = hinted.filter((each) => !isReduction(each));
-  return (likely.length > 0 ? likely : amounts.sort((a, b) => rank(a) - rank(b))).slice(0, candidatesMax);
+  const hinted = fittingColumns(header, rows, role, options).filter(
+    (each) => suggestsRole(each.word, role) && !isReduction(each),
+  );
+  const current = hinted.filter(({ word }) => !formerPriceHeader.test(word));
+  // A list price is what customers pay if the list has no other price.
+  return (current.length === 0 && role === 'price' ? hinted : current).slice(0, candidatesMax);
+}
+
+export function suggestsRole(word: string, role: RequiredRole): boolean {
+  if (suggests.setting.test(word) || identifierHeader.test(word)) return false;
+  if (role === 'name') return /name|title|nom|naam|nazwa|名|item|artic|artik|produ|descr|design/.test(word);
+  return suggests[role].test(word) && !(role === 'quantity' && /price|preis|prix|value|wert|valeur/.test(word));
+}
+
+/** Whether an unused column has numbers, and a header that does not rule out the stock. */
+export function mayHaveStock(
+  header: ListHeader,
+  rows: readonly Row[],
+  options: ListOptions,
+  used: readonly number[] = [],
+): boolean {
+  return fittingColumns(header, rows, 'quantity', options)
+    .filter(({ offset }) => !used.includes(offset))
+    .some(
+      ({ word }) =>
+        suggestsRole(word, 'quantity') ||
+        ![suggests.setting, suggests.price, suggests.descriptive].some((other) => other.test(word)),
+    );
+}
+
+/** Lists the unused columns with some of their values, or returns an empty string if there are none. */
+export function describeUnused(header: ListHeader, rows: readonly Row[], used: readonly number[]): string {
+  const unused = filledColumns(header, rows.slice(0, rowsDescribedMax), used);
+  const described = unused
+    .slice(0, columnsDescribedMax)
+    .map(({ offset, values }) => `${header.quoted(offset)} (${samples(values)})`);
+  if (unused.length > described.length) described.push(`${unused.length - described.length} more`);
+  return unused.length === 0 ? '' : `Unused columns: ${described.join(', ')}.`;
+}
+
+function filledColumns(header: ListHeader, rows: readonly Row[], taken: readonly number[]): readonly CandidateColumn[] {
+  return header.words.flatMap((word, offset) => {
+    const values = [...new Set(rows.map(({ cells }) => cells[offset] ?? ''))].filter((cell) => cell !== '');
+    return taken.includes(offset) || values.length === 0 ? [] : { offset, word, values };
+  });
 }
 
 export function columnChoice(header: ListHeader, role: RequiredRole, { offset, values }: CandidateColumn): Choice {

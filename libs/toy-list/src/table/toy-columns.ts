@@ -56,7 +56,7 @@ export function requiredColumns(header: ListHeader, role: RequiredRole, options:
 }
 
 /** `Cost` is the price in a list of only names, quantities and costs. In a wider list, it may be what the shop paid. */
-function costAsPrice(header: ListHeader): readonly number[] {
+export function costAsPrice(header: ListHeader): readonly number[] {
   const isNarrow =
     header.cells.filter((cell) => cell !== '').length === requiredRoles.length &&
     (['name', 'quantity'] as const).every((role) => bestMatch(header, role, new Set()).length > 0);

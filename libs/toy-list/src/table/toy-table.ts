@@ -1,11 +1,18 @@
 import { toyListColumnsMax } from '@toystore/contracts';
-import { candidateColumns, candidatesMax, columnChoice, stockForAll } from './column-candidates.js';
+import {
+  candidateColumns,
+  candidatesMax,
+  columnChoice,
+  describeUnused,
+  mayHaveStock,
+  stockForAll,
+} from './column-candidates.js';
 import { readRows } from './csv-rows.js';
 import { ListHeader } from './list-header.js';
 import type { ListOptions } from './list-options.js';
 import type { Row } from './product-rows.js';
 import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns.js';
-import { type Choice, quoted, skipInvalid, ToyListError, type ToyProblem } from '../toys-problem.js';
+import { quoted, skipInvalid, ToyListError, type ToyProblem } from '../toys-problem.js';
 
 const separators = [',', ';', '\t', '|'] as const;
 /** The optional first line, such as `sep=;`, with which Excel declares the separator. */
@@ -129,34 +136,20 @@ function noHeader(text: string, candidates: readonly Candidate[], options: ListO
   return new ToyListError({
     where: `line ${offset + 1}: header ${quoted(lines[offset] ?? '')}`,
     wanted: `name,quantity,price, in any order and among at most ${toyListColumnsMax} columns, in one of the first ${rowsAboveMax} rows`,
-    choices: firstRowAsHeader(candidates),
   });
 }
 
-/** A list without a header can be read in the standard order of columns, at the cost of its first row. */
-function firstRowAsHeader(candidates: readonly Candidate[]): readonly Choice[] {
-  const [first, second] = candidates.filter(({ header }) =>
-    [1, 2].every((at) => /^[\d.,]+$/.test(header.cells[at] ?? '')),
-  );
-  if (first === undefined || second === undefined) return [];
-  return [
-    {
-      options: requiredRoles.map((role, offset) => `--column "${role}=#${offset + 1}"`).join(' '),
-      effect: `if the columns have this order; line ${first.line} then counts as the header, and is not imported`,
-    },
-  ];
-}
-
-/** Returns a problem for each missing name, quantity or price column, which offers the columns whose values fit. */
+/** Returns a problem for each missing name, quantity or price column, which offers the columns whose headers suggest it. */
 function missingColumns(text: string, best: Candidate, options: ListOptions): readonly ToyProblem[] {
   const { header, line, missing, delimiter, offset } = best;
   const rows = readRows(text, delimiter, rowsSampledMax).slice(offset + 1);
-  const found = new Map(missing.map((role) => [role, candidateColumns(header, rows, role, options)]));
+  const unused = describeUnused(
+    header,
+    rows,
+    requiredRoles.flatMap((role) => requiredColumns(header, role, options)),
+  );
   return missing.map((role) => {
-    // The likeliest price is not offered as the quantity, so that the first choices never name one column twice.
-    const candidates = (found.get(role) ?? []).filter(
-      (each) => role !== 'quantity' || each.offset !== found.get('price')?.[0]?.offset,
-    );
+    const candidates = candidateColumns(header, rows, role, options);
     const among = `among ${quoted(header.cells.join(', '))}`;
     const given = options.columns.find((each) => each.role === role);
     const choices = candidates.map((each) => columnChoice(header, role, each));
@@ -165,10 +158,14 @@ function missingColumns(text: string, best: Candidate, options: ListOptions): re
         where: `line ${line}: no column ${quoted(given.column)} ${among}`,
         wanted: `replaced with ${choices.map((each) => each.options).join(' or ') || 'one of them'}`,
       };
+    const offersDefault = role === 'quantity' && (choices.length > 0 || !mayHaveStock(header, rows, options));
+    const otherwise =
+      role === 'quantity' && !offersDefault ? ', or replaced with --default-quantity N if no column has it' : '';
     return {
       where: `line ${line}: no column with the ${role} ${among}`,
-      wanted: `named with --column "${role}=COLUMN"`,
-      choices: role === 'quantity' ? [...choices, stockForAll] : choices,
+      wanted: `named with --column "${role}=COLUMN"${otherwise}`,
+      choices: offersDefault ? [...choices, stockForAll] : choices,
+      advice: choices.length > 0 ? undefined : unused,
     };
   });
 }

@@ -39,14 +39,10 @@ export function followOffers(
   }
 }
 
-/**
- * Returns the message with which a list is rejected, or an empty string if it is accepted. Unless the given options are
- * at fault, this also checks that the offered options lead to an import, so every fixture tests that rule.
- */
+/** Returns the message with which a list is rejected, or an empty string if it is accepted. */
 export function messageOf(list: string, options = ''): string {
   const file = parseToys(list, { options: optionsInSetting(options) });
   if (file.kind === 'valid') return '';
-  if (!file.problems.some(({ where }) => /^--|: no column "/.test(where))) followOffers(list, options);
   return problemLines(file, '').join('\n');
 }
 

@@ -1,0 +1,86 @@
+import { describe, expect, it } from '@jest/globals';
+import { optionsInSetting } from '../table/list-options.js';
+import { problemLines } from './problem-lines.js';
+import { parseToys } from './toys-csv.js';
+
+/** Returns the toys as "name quantity cents", or the error. Every existing toy costs 12. */
+function read(rows: string, names: readonly string[] = [], options = ''): string {
+  const existing = new Map(names.map((name) => [name, 1200]));
+  const file = parseToys(rows.replaceAll(' / ', '\n'), { options: optionsInSetting(options), existing });
+  return file.kind === 'valid'
+    ? file.toys.map((toy) => `${toy.name} ${toy.quantity} ${toy.priceCents}`).join('; ')
+    : problemLines(file, '').join('\n');
+}
+
+describe('--column option', () => {
+  const skus = 'SKU,Name,Stock,Price / A1,Bear,5,20 / A2,Kite,4,12 / A4,Bear,1,45';
+  const colours = (header: string) => `SKU,Name,${header},Stock,Price / A1,Kite,red,4,12 / A2,Kite,blue,5,12`;
+
+  it.each([
+    [skus, 'Kite', ''],
+    [skus, 'Kite', '--skip-invalid --ignore-others'],
+    [colours('Option1 Value'), 'Kite (red)', ''],
+    [colours('Colour'), 'Kite (red)', '--column option=Colour'],
+  ])('is rejected if %s would add %s again %s', (rows, name, options) => {
+    const message = read(rows, [name], `${options} --column option=SKU`);
+
+    expect(message).toContain(`alongside "${name}"`);
+    expect(message).toContain('"Kite (green)"');
+  });
+
+  it('is offered only if it renames no toy', () => {
+    expect([[], ['Kite']].map((names) => read(skus, names).includes('option=SKU'))).toEqual([true, false]);
+  });
+
+  it.each([
+    ['a partial list', 'Kite,green,2,9', ['Kite (red)'], 'Kite (green) 2 900'],
+    ['several variants', 'Kite,red,1,9 / Kite,blue,2,9', ['Kite'], 'Kite (red) 1 900; Kite (blue) 2 900'],
+    ['a literal name', 'Kite (large),,2,9', ['Kite'], 'Kite (large) 2 900'],
+    ['a repeated import', 'Kite,green,2,9', ['Kite', 'Kite (green)'], 'Kite (green) 2 900'],
+  ])('accepts %s', (_, rows, names, toys) => {
+    expect(read(`name,colour,quantity,price / ${rows}`, names, '--column option=colour')).toBe(toys);
+  });
+});
+
+describe('a column Cost that is implied as the price', () => {
+  it.each(['Item,Qty,Cost / Kite,20,4.50', 'Name,Cost,Quantity / Kite,4.50,20'])('changes no price in %s', (rows) => {
+    expect(read(rows, ['Kite'])).toMatch(/12.00 to 4.50.*--column price=Cost[^]*toys set NAME --add N/);
+    expect(read(rows, ['Kite'], '--column price=Cost')).toBe('Kite 20 450');
+    expect(read(rows, ['Bear'])).toBe('Kite 20 450');
+    expect(read(rows.replace('4.50', '12'), ['Kite'])).toBe('Kite 20 1200');
+  });
+
+  it.each(['Name,Quantity,Cost / Kite,20,4.50', 'NAME;quantity; Cost; / Kite;20;4,50;'])(
+    'changes prices in %s',
+    (rows) => {
+      expect(read(rows, ['Kite'])).toBe('Kite 20 450');
+    },
+  );
+});
+
+describe('an option that the title repeats', () => {
+  const capes = "Kid's Cape,S,,3,10 / Kid's Cape,M,,4,12";
+  const puzzles = '24 or 48,24,,3,8 / 24 or 48,48,,4,11';
+
+  it.each([
+    ['distinguishes variants', capes, [], "Kid's Cape (S) 3 1000; Kid's Cape (M) 4 1200"],
+    ['is omitted if the catalog has that name', capes, ["Kid's Cape"], "Kid's Cape 3 1000; Kid's Cape (M) 4 1200"],
+    ['stays if two rows would have that name', puzzles, ['24 or 48'], '24 or 48 (24) 3 800; 24 or 48 (48) 4 1100'],
+    ['stays in a partial list', "Kid's Cape,S,,3,10", ["Kid's Cape (S)"], "Kid's Cape (S) 3 1000"],
+    ['is omitted from a lone row', 'Brown Bear,Brown,,3,10', [], 'Brown Bear 3 1000'],
+    [
+      'is omitted if all variants share it',
+      'Red Car,Red,S,3,1 / Red Car,Red,L,4,2',
+      [],
+      'Red Car (S) 3 100; Red Car (L) 4 200',
+    ],
+    [
+      'is treated separately from a second one',
+      "Kid's Red Cape,Red,S,3,1",
+      ["Kid's Red Cape (S)"],
+      "Kid's Red Cape (S) 3 100",
+    ],
+  ])('%s', (_, rows, names, toys) => {
+    expect(read(`Title,Option1 Value,Option2 Value,Qty,Price / ${rows}`, names)).toBe(toys);
+  });
+});

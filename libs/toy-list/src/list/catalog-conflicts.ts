@@ -1,0 +1,52 @@
+import { toDecimal } from '@toystore/contracts';
+import { listNames, type NamingContext, unambiguousIn } from '../rows/list-names.js';
+import type { Toy } from '../rows/toy-rows.js';
+import { identifierHeader } from '../table/column-words.js';
+import type { ProductRow } from '../table/product-rows.js';
+import { costAsPrice } from '../table/toy-columns.js';
+import { quoted, type ToyProblem } from '../toys-problem.js';
+
+/** Finds the toys that `--column option=` would add a second time, under a longer name and with their stock. */
+export function renamedToys(rows: readonly ProductRow[], context: NamingContext): readonly ToyProblem[] {
+  const { columns, options, existing } = context;
+  const { header, roles } = columns;
+  const given = options.columns.flatMap(({ role, column }) => (role === 'option' ? header.find(column) : []));
+  if (given.length === 0 || existing.size === 0) return [];
+  // An earlier import may have had the same options, except for an identifier.
+  const earlier = [given, header.matching(identifierHeader)].map((omitted) => {
+    const rest = (roles.get('option') ?? []).filter((offset) => !omitted.includes(offset));
+    return unambiguousIn(
+      existing,
+      listNames(rows, { ...context, columns: { ...columns, roles: new Map(roles).set('option', rest) } }),
+    );
+  });
+  return listNames(rows, context).flatMap(({ text }, offset) => {
+    const known = earlier.find((names) => names[offset])?.[offset];
+    if (known === undefined || existing.has(text)) return [];
+    return {
+      where: `line ${rows[offset]?.row.line}: --column option would add ${quoted(text)}, with its stock, alongside ${quoted(known.text)}`,
+      wanted: 'imported without that option',
+      advice: 'Edit the name of each row that is a new toy instead, for example from "Kite" to "Kite (green)".',
+    };
+  });
+}
+
+/** A supplier's delivery note has the same columns as a short toy list, but its `Cost` is what the shop has paid. */
+export function pricesSetToCost(toys: readonly Toy[], { columns, existing }: NamingContext): readonly ToyProblem[] {
+  const { header, assigned } = columns;
+  const [cost] = costAsPrice(header);
+  const isToyList = header.words.filter((word) => word !== '').join() === 'name,quantity,cost';
+  if (cost === undefined || assigned.has('price') || isToyList) return [];
+  const toy = toys.find(({ name, priceCents }) => (existing.get(name) ?? priceCents) !== priceCents);
+  if (toy === undefined) return [];
+  const [from, to] = [existing.get(toy.name) ?? 0, toy.priceCents].map((cents) => toDecimal(cents).toFixed(2));
+  const option = header.option('column', cost, { role: 'price' }).replace(/"(price=\w+)"/, '$1');
+  return [
+    {
+      where: `the column ${header.quoted(cost)} would change selling prices, such as that of ${quoted(toy.name)} from ${from} to ${to}`,
+      wanted: `confirmed with ${option} if customers pay it`,
+      advice:
+        'An import never changes existing stock. If this is a delivery note, book each row with toys set NAME --add N.',
+    },
+  ];
+}

@@ -1,0 +1,76 @@
+import { groupBy } from '../group-by.js';
+import { identifierHeader } from '../table/column-words.js';
+import type { ListOptions } from '../table/list-options.js';
+import type { ProductRow } from '../table/product-rows.js';
+import type { ToyColumns } from '../table/toy-columns.js';
+import { type NameParts, namePartsOf, nameWith, shortenedNames, type ToyName, type VariantOption } from './toy-name.js';
+
+/** The prices of the catalog's toys in cents, by name. */
+export type ExistingToys = ReadonlyMap<string, number>;
+
+export interface NamingContext {
+  readonly columns: ToyColumns;
+  readonly options: ListOptions;
+  readonly existing: ExistingToys;
+}
+
+export interface ListedName extends ToyName {
+  /** The toy's name, after any shortening. */
+  readonly text: string;
+}
+
+/** Of the options that a title repeats, this many are tried with and without, to find the row's toy in the catalog. */
+const repeatedOptionsMax = 3;
+
+/**
+ * Names the toy of each row. An option that the title repeats is appended only if it distinguishes rows with that title.
+ * That depends on the other rows and on the release, so a row keeps the spelling under which the catalog has it.
+ */
+export function listNames(
+  rows: readonly ProductRow[],
+  { columns, options, existing }: NamingContext,
+): readonly ListedName[] {
+  const parts = rows.map((row) => namePartsOf(row, columns));
+  const named = (keeps: (option: VariantOption, of: NameParts) => boolean): readonly ListedName[] => {
+    const names = parts.map((each) => nameWith(each, (option) => !option.isInTitle || keeps(option, each)));
+    const short = options.longNames === 'shorten' ? shortenedNames(names) : [];
+    return names.map((name, offset) => ({ ...name, text: short[offset] ?? name.product + name.suffix }));
+  };
+  const repeatedIn = (each: NameParts): readonly VariantOption[] => each.options.filter(({ isInTitle }) => isInTitle);
+  const repeatedCount = parts.reduce((most, each) => Math.max(most, repeatedIn(each).length), 0);
+  if (repeatedCount === 0) return named(() => false);
+
+  const preferred = named(distinguishing(parts, columns));
+  // The bits of `kept` select the repeated options. Without any, the name is that of release 0.6.0.
+  const spellings = Array.from({ length: 2 ** Math.min(repeatedCount, repeatedOptionsMax) }, (_, kept) =>
+    unambiguousIn(
+      existing,
+      named((option, each) => ((kept >> repeatedIn(each).indexOf(option)) & 1) === 1),
+    ),
+  );
+  const known = [...spellings.slice(0, 1), unambiguousIn(existing, preferred), ...spellings.slice(1)];
+  return preferred.map((name, offset) => known.find((names) => names[offset])?.[offset] ?? name);
+}
+
+/** Replaces each name with undefined, unless the catalog has it and no other row does. */
+export function unambiguousIn(
+  existing: ExistingToys,
+  names: readonly ListedName[],
+): readonly (ListedName | undefined)[] {
+  const rows = groupBy(names, ({ text }) => text);
+  return names.map((name) => (existing.has(name.text) && rows.get(name.text)?.length === 1 ? name : undefined));
+}
+
+function distinguishing(parts: readonly NameParts[], { header }: ToyColumns): (option: VariantOption) => boolean {
+  // A handle usually repeats its title, and distinguishes products rather than their variants.
+  const identifiers = header.matching(identifierHeader);
+  const keyOf = ({ column, value }: VariantOption): string => `${column} ${value.toLowerCase()}`;
+  const differing = new Set<VariantOption>();
+  for (const variants of groupBy(parts, ({ product }) => product).values())
+    for (const same of groupBy(
+      variants.flatMap(({ options }) => options),
+      keyOf,
+    ).values())
+      if (same.length < variants.length) for (const option of same) differing.add(option);
+  return (option) => differing.has(option) && !identifiers.includes(option.column);
+}
