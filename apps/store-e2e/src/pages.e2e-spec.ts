@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { Balancer } from './balancer.js';
 import { hasBrowser, launchBrowser } from './browser.js';
+import { pointerAt } from './pointer.js';
 import { metStall } from './stalls.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from './store-under-test.js';
 
@@ -76,6 +77,29 @@ const timeoutMs = 60_000;
     expect(failures).toEqual([]);
     await page.close();
   }, 300_000);
+
+  it('the shop places one order for a double click, and marks it as lost when its number is issued again', async () => {
+    const page = await openPage();
+    let sentCount = 0;
+    await page.route('**/orders?*', (route) => (sentCount++, route.fulfill({ json: { data: { order_number: 7 } } })));
+    await page.route('**/orders/7?*', (route) => route.fulfill({ json: { data: { name: 'fox', quantity: 1 } } }));
+    await page.goto(sut.store.url);
+    const orders = page.locator('#orders li');
+    const click = await pointerAt(page.locator('[data-name="fox"] .buy'));
+
+    await click({ atMs: 0 });
+    await orders.waitFor();
+    await click({ atMs: 120, clickCount: 2 });
+    await page.evaluate(`fetch('products/fox').then(({ status }) => status)`);
+    expect(sentCount).toBe(1);
+    await click({ atMs: 1000 });
+    await orders.nth(1).waitFor();
+    await page.reload();
+
+    await orders.nth(1).waitFor();
+    expect((await orders.allInnerTexts()).map((text) => text.includes('Lost'))).toEqual([false, true]);
+    await page.close();
+  }, 120_000);
 
   it('the shop shows a toy name in its original letter case', async () => {
     const page = await openPage();

@@ -119,7 +119,7 @@ const countOrders = `{
     expect(await page.getByLabel('Quantity of tux').inputValue()).toBe('3');
   });
 
-  it('keeps the orders of two tabs through reloads and outages, and drops one that the store does not have', async () => {
+  it('keeps the orders of two tabs through reloads and outages, and marks one that the store does not have', async () => {
     await page.getByLabel('Add a note for tux').click();
     await page.keyboard.insertText(' cafe\u0301\n <b> ');
     const other = await page.context().newPage();
@@ -141,8 +141,8 @@ const countOrders = `{
     }
     await page.route(foxLookup, (route) => route.fulfill({ json: { data: { name: 'fox', quantity: 7 } } }));
 
-    await listed(1);
-    expect(await orders()).toEqual(before.slice(0, 1));
+    await page.getByText('Lost:').waitFor();
+    expect(await orders()).toEqual([before[0], expect.stringMatching(/fox[^]*Lost/)]);
   });
 
   it.each([

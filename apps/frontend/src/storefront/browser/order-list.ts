@@ -42,19 +42,19 @@ export class OrderList {
     this.show();
   }
 
-  /** Removes the orders that the store does not have. While the store is unreachable, nothing is removed. */
+  /** Marks the orders that the store does not have. While the store is unreachable, nothing is marked. */
   async check(): Promise<void> {
     if (this.isChecking) return;
     this.isChecking = true;
     try {
       if (!(await this.refreshTag())) return this.confirmed.clear();
       for (const receipt of this.receipts.of(this.storeTag)) {
-        if (this.confirmed.has(receipt.purchase.key)) continue;
+        if (receipt.isLost === true || this.confirmed.has(receipt.purchase.key)) continue;
         const found = await findOrder(String(receipt.orderNumber));
         if (found.kind === 'unreachable') return;
         if (found.kind === 'found' && isReceiptFor(receipt, found.order)) this.confirmed.add(receipt.purchase.key);
         else {
-          this.receipts.remove(receipt);
+          this.receipts.markLost(receipt);
           this.show();
         }
       }
@@ -85,10 +85,15 @@ export class OrderList {
   }
 }
 
-function row({ purchase, cost, orderNumber }: Receipt): HTMLLIElement {
+function row({ purchase, cost, orderNumber, isLost }: Receipt): HTMLLIElement {
   const item = document.createElement('li');
   const what = document.createElement('span');
   what.textContent = describeOrder(purchase, cost);
+  if (isLost === true) {
+    const mark = document.createElement('strong');
+    mark.textContent = 'Lost: the store no longer has this order.';
+    what.append('\n', mark);
+  }
   const number = document.createElement('span');
   number.className = 'number';
   number.textContent = `order ${orderNumber}`;

@@ -9,6 +9,8 @@ export interface Receipt {
   readonly cost?: number | undefined;
   readonly storeTag: string;
   readonly placedAtMs: number;
+  /** Set once the store no longer has the order. It is final, because a later order may have the same number and content. */
+  readonly isLost?: boolean;
 }
 
 const receiptsMax = 200;
@@ -40,7 +42,16 @@ export class Receipts {
     this.remove(receipt);
     for (const oldest of this.all().slice(receiptsMax - 1)) this.remove(oldest);
     // A store that issues a number again no longer has the earlier order with that number.
-    for (const other of this.of(receipt.storeTag)) if (other.orderNumber === receipt.orderNumber) this.remove(other);
+    for (const other of this.of(receipt.storeTag)) if (other.orderNumber === receipt.orderNumber) this.markLost(other);
+    this.write(receipt);
+  }
+
+  markLost(receipt: Receipt): void {
+    this.write({ ...receipt, isLost: true });
+  }
+
+  private write(receipt: Receipt): void {
+    this.remove(receipt);
     if (!this.storage.write(this.prefix + receipt.purchase.key, receipt))
       this.unsaved.set(receipt.purchase.key, receipt);
   }

@@ -1,7 +1,20 @@
 import { describe, expect, it } from '@jest/globals';
 import { ToySearch } from './toy-search.js';
 
-const names = ['Éléphant rose', 'Fußball', 'Łódź', 'KIRMIZI', 'Κόσμος', "Rubik's cube", '<b>(a+', 'red fox', 'Fox'];
+const names = [
+  'Éléphant rose',
+  'Fußball',
+  'Łódź',
+  'KIRMIZI',
+  'Κόσμος',
+  "Rubik's cube",
+  '<b>(a+',
+  'red fox',
+  'Fox',
+  'big yoyo',
+  'yo-yo',
+  'Spider-Man 3-5',
+];
 const search = new ToySearch(names.map((name) => ({ name })));
 
 describe('the search for toys', () => {
@@ -14,6 +27,12 @@ describe('the search for toys', () => {
     ['ΚΟΣ', ['Κόσμος']],
     ['rubik’s', ["Rubik's cube"]],
     ['>(a+', ['<b>(a+']],
+    ['rubiks', ["Rubik's cube"]],
+    ['yoyo', ['yo-yo', 'big yoyo']],
+    ['yo-yo', ['yo-yo', 'big yoyo']],
+    ['spider man', ['Spider-Man 3-5']],
+    ['spiderman 3-', ['Spider-Man 3-5']],
+    ['35', []],
     ['.*', []],
     ['fóx', ['Fox', 'red fox']],
     [' ', names],

@@ -24,9 +24,14 @@ function fold(text: string): string {
     .replace(/\P{ASCII}/gu, (character) => plainSpellings[character] ?? character);
 }
 
-/** Finds toys by name, ignoring case and accents. */
+/** Removes the punctuation within words. Between digits it stays, because 3-5 is not 35. */
+function joined(folded: string): string {
+  return folded.replace(/(?<=\p{L})[\p{Pd}'.]|[\p{Pd}'.](?=\p{L})/gu, '');
+}
+
+/** Finds toys by name, ignoring case, accents, and hyphens, apostrophes and dots within words. */
 export class ToySearch<Toy extends { readonly name: string }> {
-  private index: readonly { readonly toy: Toy; readonly folded: string }[] | undefined;
+  private index: readonly { readonly toy: Toy; readonly folded: string; readonly plain: string }[] | undefined;
 
   constructor(private readonly toys: readonly Toy[]) {}
 
@@ -34,11 +39,15 @@ export class ToySearch<Toy extends { readonly name: string }> {
   find(query: string): readonly Toy[] {
     const phrase = fold(query).trim();
     if (phrase === '') return this.toys;
-    const words = phrase.split(/\s+/);
-    this.index ??= this.toys.map((toy) => ({ toy, folded: fold(toy.name) }));
+    const words = phrase.split(/\s+/).map((folded) => ({ folded, plain: joined(folded) }));
+    this.index ??= this.toys.map((toy) => ({ toy, folded: fold(toy.name), plain: joined(fold(toy.name)) }));
     return this.index
-      .filter(({ folded }) => words.every((word) => folded.includes(word)))
-      .sort((a, b) => Number(b.folded === phrase) - Number(a.folded === phrase))
+      .filter(({ folded, plain }) => words.every((word) => folded.includes(word.folded) || plain.includes(word.plain)))
+      .sort(
+        (a, b) =>
+          Number(b.folded === phrase) - Number(a.folded === phrase) ||
+          Number(b.plain === phrase) - Number(a.plain === phrase),
+      )
       .map(({ toy }) => toy);
   }
 }
