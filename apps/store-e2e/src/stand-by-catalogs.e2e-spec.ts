@@ -11,14 +11,17 @@ describe('a store with three catalog replicas', () => {
     sut = undefined;
   }, 60_000);
 
-  it('keeps selling while the catalog leader is down, and the catalogs agree after it restarts', async () => {
+  it('keeps selling and books each delivery once while the catalog leader is down, and the catalogs agree after it restarts', async () => {
     sut = await startStoreUnderTest({ stock: 100_000, catalogs: 3 });
     const { store } = sut;
     const shoppers = new Shoppers(store.url, toys, 4, { look: true });
     const sold = (): number => shoppers.acknowledged.length;
     await until('the shop is busy', async () => sold() > 50);
 
-    const killed = await store.kill('catalog-leader');
+    const deliver = (add: number) => store.correctToy({ key: `add${add}`, action: 'set', name: 'tux', add });
+    await deliver(1000);
+    const [killed] = await Promise.all([store.kill('catalog-leader'), deliver(200), deliver(-30)]);
+    expect(await deliver(1000)).toMatchObject({ replayed: true });
     const before = sold();
     await until('more orders are placed', async () => sold() > before + 50);
     const { catalogLeader } = await store.status();
@@ -31,6 +34,7 @@ describe('a store with three catalog replicas', () => {
       ok: true,
       violations: [],
       orders: acknowledged.length,
+      products: expect.arrayContaining([expect.objectContaining({ name: 'tux', adjusted: 1170 })]),
     });
   }, 240_000);
 

@@ -31,8 +31,12 @@ describe('a store that runs the previous release', () => {
       server = await startPostgres();
       const store = await UpgradedStore.start(previousRelease, processes, { ENGINE: server.url });
 
+      const deliver = () => store.under.store.correctToy({ key: 'a', action: 'set', name: 'tux', add: 5 });
+      await expect(deliver()).rejects.toThrow(/earlier release.*Nothing was changed/);
+
       await store.replaceUnderLoad(processes);
 
+      expect(await deliver()).toMatchObject({ replayed: false, endedRollback: true });
       await store.expectEveryOrderOnce();
     },
     360_000,

@@ -119,11 +119,13 @@ export {
   versionNeededBy,
 } from './orders/order-content.js';
 export {
+  logVersionFor,
   logVersionMax,
   logVersionMin,
   LogVersionRequest,
   logVersionWithCorrections,
   logVersionWithCosts,
+  logVersionWithDeliveries,
 } from './orders/log-version.js';
 export { OrderQuery } from './orders/order-cost.js';
 export { type OrderNumber, parseOrderNumber } from './orders/order-number.js';

@@ -31,6 +31,7 @@ export const catalogRoutes = {
   sales: '/sales',
   toys: '/toys',
   corrections: '/toys/corrections',
+  deliveries: '/toys/deliveries',
   subscribers: '/subscribers',
   heartbeat: '/subscribers/:id/heartbeat',
   audit: '/audit',

@@ -1,6 +1,7 @@
 import { Body, Controller, HttpCode, Post } from '@nestjs/common';
 import {
   catalogRoutes,
+  correctedQuantityMax,
   removedProductsMax,
   ToyCorrection,
   type ToyCorrectionReport,
@@ -12,6 +13,7 @@ import {
   type Correction,
   type CorrectionOutcome,
   CorrectToys,
+  type Delivery,
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
@@ -25,7 +27,7 @@ const suggestionsMax = 3;
  * Lets an operator change or remove a toy. Status 504 means that the outcome is unknown. After 4xx, 501 and 503,
  * nothing was changed.
  */
-@Controller(catalogRoutes.corrections)
+@Controller([catalogRoutes.corrections, catalogRoutes.deliveries])
 export class CorrectionsController {
   constructor(
     private readonly corrections: CorrectToys,
@@ -51,7 +53,7 @@ export class CorrectionsController {
 
   private problemOf(
     outcome: Exclude<CorrectionOutcome, { kind: 'corrected' }>,
-    { name, key }: ToyCorrection,
+    { name, key, add }: ToyCorrection,
   ): ProblemError {
     switch (outcome.kind) {
       case 'unknown': {
@@ -70,6 +72,11 @@ export class CorrectionsController {
           'conflict',
           `The catalog has reached its limit of ${removedProductsMax} removed toys. Set the quantity to 0 instead.`,
         );
+      case 'out_of_range':
+        return new ProblemError(
+          'conflict',
+          `'${name}' had a stock of ${outcome.stock}, and adding ${add} would leave the range from 0 to ${correctedQuantityMax}. Check the number.`,
+        );
       case 'key_reused':
         return new ProblemError('key-reused', `The key ${key} belongs to a different correction. Use a new key.`);
       case 'unsupported':
@@ -84,9 +91,13 @@ export class CorrectionsController {
   }
 }
 
-function correctionOf({ key, action, name, quantity, priceCents }: ToyCorrection): Correction {
+function correctionOf({ key, action, name, quantity, add, priceCents }: ToyCorrection): Correction | Delivery {
   if (!/^[!-~]+$/.test(key)) throw new ProblemError('validation-failed', 'A key consists of visible ASCII characters.');
   const figures = { ...(quantity !== undefined && { quantity }), ...(priceCents !== undefined && { priceCents }) };
+  if (add !== undefined) {
+    if (action === 'set' && quantity === undefined && add !== 0) return { action: 'add', name, units: add, ...figures };
+    throw new ProblemError('validation-failed', "'add' must not be 0, and needs the action 'set' without a quantity.");
+  }
   const hasFigures = Object.keys(figures).length > 0;
   if (action === 'set' && hasFigures) return { action, name, ...figures };
   if (action === 'remove' && !hasFigures) return { action, name };

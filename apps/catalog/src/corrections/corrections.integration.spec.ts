@@ -5,7 +5,13 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { productFields } from '@toystore/contracts';
 import { CachePublisher, PublisherOverloadedError, PublisherStoppedError } from '@quorumkit/cache';
-import { IndeterminateError, type ReplicatedLog, replicatedLogToken } from '@quorumkit/leader';
+import {
+  type HostedGroup,
+  IndeterminateError,
+  LeaderGroups,
+  type ReplicatedLog,
+  replicatedLogToken,
+} from '@quorumkit/leader';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { CatalogApp } from '../testing/catalog-app.js';
@@ -165,4 +171,62 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
       { name: 'tux', initial: 10, restocked: 0, adjusted: -7, sold: 3, current: 0, removed: true },
     ]);
   });
+});
+
+describe('a delivery', () => {
+  const deliver = (add: number, more = {}) => correct({ key: `add${add}`, action: 'set', name: 'tux', add, ...more });
+
+  it('keeps the sales, applies once across a restart, and invalidates the toy on every attempt', async () => {
+    await catalog.debit([{ intent: 1, name: 'tux', quantity: 3 }]);
+    const first = await deliver(-7);
+    await restart();
+    const invalidated = watchInvalidations();
+
+    const [retry, second] = [await deliver(-7), await deliver(50, { priceCents: 999 })];
+
+    expect(first.body).toMatchObject({ after: { quantity: 0, priceCents: 2599 }, endedRollback: true });
+    expect(retry.body).toEqual({ ...first.body, replayed: true });
+    expect(second.body).toMatchObject({ after: { quantity: 50, priceCents: 999 }, endedRollback: false });
+    expect(invalidated).toEqual([['products/tux'], ['products/tux']]);
+    expect([(await deliver(51, { key: 'add50' })).status, await catalog.quantityOf('tux')]).toEqual([422, 50]);
+  });
+
+  it.each([
+    [setTux, 5],
+    [{ ...setTux, quantity: undefined, add: 40 }, 100],
+  ])('that is rejected after %j leaves the stock, and the log version %i', async (earlier, version) => {
+    await correct(earlier);
+
+    const responses = await Promise.all([
+      deliver(-51),
+      deliver(999_999_950),
+      deliver(1, { name: 'tuks' }),
+      deliver(0),
+      deliver(2, { quantity: 1 }),
+      deliver(3, { action: 'remove' }),
+    ]);
+
+    expect(responses.map(({ status }) => status)).toEqual([409, 409, 404, 400, 400, 400]);
+    expect([await catalog.quantityOf('tux'), logVersion()]).toEqual([50, version]);
+    expect((await deliver(999_999_949)).body).toMatchObject({ endedRollback: version === 5 });
+  });
+});
+
+it.each(['apply=false', 'apply=true'])(
+  'an import of a delivery note with %s refers to toys set --add',
+  async (query) => {
+    // A list of this length is parsed in a worker thread.
+    const response = await catalog.sendToys(`Item,Qty,Cost\ntux,50,11.00${'\n'.repeat(3000)}`, query);
+
+    expect(response).toMatchObject({ status: 400, body: { detail: expect.stringMatching(/from 25.99[^]*--add N/) } });
+  },
+);
+
+it('a delivery is rejected while another catalog supports only corrections', async () => {
+  const group = catalog.app.get(LeaderGroups).find('catalog') as HostedGroup;
+  jest.spyOn(group, 'commandsOfOthers').mockResolvedValue([{ id: 'catalog-2', commands: 6 }]);
+
+  const responses = [await correct({ key: 'c', action: 'set', name: 'tux', add: 1 }), await correct(setTux)];
+
+  expect([...responses.map(({ status }) => status), logVersion()]).toEqual([501, 200, 5]);
 });

@@ -264,7 +264,8 @@ export class CatalogClient {
 
   /** Sets the stock or price of a toy, or removes it. A retry is safe only with the same `key`. */
   async correctToy(correction: ToyCorrection, options: CallOptions = {}): Promise<ToyCorrectionResult> {
-    const { response, target } = await this.sender.post(catalogRoutes.corrections, correction, options);
+    const route = correction.add === undefined ? catalogRoutes.corrections : catalogRoutes.deliveries;
+    const { response, target } = await this.sender.post(route, correction, options);
     if (response.status === 200)
       return { kind: 'corrected', report: readMessage(ToyCorrectionReport, response, target) };
     const problem = readProblem(response);

@@ -18,12 +18,24 @@ export const logVersionWithCosts = 4;
 /** The format version that the catalog's log (not the order log) requires once an operator has corrected a toy. */
 export const logVersionWithCorrections = 5;
 
-/** The highest log version that this release supports. */
-export const logVersionMax = Math.max(
+/** The format version that the catalog's log requires after its first delivery. Forks use 6 to 99 for their own fields. */
+export const logVersionWithDeliveries = 100;
+
+const logVersions = [
   logVersionWithCorrections,
+  logVersionWithDeliveries,
   ...optionalFields.map(({ since }) => since),
   ...Object.values<number>(productFieldVersions),
-);
+];
+
+/** The highest log version that this release supports. */
+export const logVersionMax = Math.max(...logVersions);
+
+/** @internal Returns the version to compare with the one that a log needs. Deliveries do not imply a fork's fields. */
+export function logVersionFor(needs: number): number {
+  if (needs >= logVersionWithDeliveries) return logVersionMax;
+  return Math.max(...logVersions.filter((version) => version < logVersionWithDeliveries));
+}
 
 /** Whether a caller with this `Log-Version` header accepts order costs. Earlier releases reject unknown fields. */
 export function acceptsCosts(logVersionHeader: string | undefined): boolean {

@@ -14,8 +14,8 @@ import { StockItem } from './stock-view.js';
 export const correctedQuantityMax = 999_999_999;
 
 /**
- * The body of the catalog's `POST /toys/corrections`. The action `set` needs `quantity`, `priceCents` or both. `remove`
- * takes neither.
+ * The body of the catalog's `POST /toys/corrections`. The action `set` needs `priceCents`, or one of `quantity` and
+ * `add`, or both. `remove` takes none. With `add`, clients use the alias `/toys/deliveries`, which earlier releases lack.
  */
 export class ToyCorrection {
   @TextProperty({ lengthMax: 64, description: 'idempotency key: a retry with the same key is not applied again' })
@@ -29,6 +29,9 @@ export class ToyCorrection {
 
   @IntegerProperty({ max: correctedQuantityMax, optional: true })
   quantity?: number;
+
+  @IntegerProperty({ min: -correctedQuantityMax, max: correctedQuantityMax, optional: true })
+  add?: number;
 
   @IntegerProperty({ max: priceCentsMax, optional: true })
   priceCents?: number;
@@ -46,7 +49,8 @@ export class ToyCorrectionReport {
   replayed!: boolean;
 
   @FlagProperty({
-    description: "true for the store's first correction, after which earlier releases cannot open its data",
+    description:
+      "true for the store's first correction or first delivery, after which earlier releases cannot open its data",
   })
   endedRollback!: boolean;
 }

@@ -10,5 +10,12 @@ export { ReadStock } from './products/read-stock.js';
 export { Restock } from './restock/restock.js';
 export { type OpenedSession, type TakenSales, TakeSales } from './sales/take-sales.js';
 export type { ProductFigures } from './stock/product-stock.js';
-export type { Correction, ImportOutcome, InitialProduct, StockCommand, StockResult } from './stock/stock-command.js';
+export type {
+  Correction,
+  Delivery,
+  ImportOutcome,
+  InitialProduct,
+  StockCommand,
+  StockResult,
+} from './stock/stock-command.js';
 export { StockStateMachine } from './stock/stock-state-machine.js';

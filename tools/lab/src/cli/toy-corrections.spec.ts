@@ -27,6 +27,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
   it.each([
     ['set tux --quantity 0', { action: 'set', name: 'tux', quantity: 0, key: expect.any(String) }],
     ['set tux --price 19.9 --key k', { action: 'set', name: 'tux', priceCents: 1990, key: 'k' }],
+    ['set tux --add -2 --key k', { action: 'set', name: 'tux', add: -2, key: 'k' }],
     ['remove --key k -- -cafe\u0301', { action: 'remove', name: '-café', key: 'k' }],
   ])('send the matching request to change or remove a toy, given the arguments %s', async (line, correction) => {
     const sent: LabCommand[] = [];
@@ -40,6 +41,9 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     ['set tux', /--quantity, --price or both/],
     ['set tux --quantity 1.5', /whole number/],
     ['set tux --quantity 1000000000', /whole number/],
+    ['set tux --add 1 --quantity 1', /not both/],
+    ['set tux --add 0', /not 0/],
+    ['set tux --add -1000000000', /whole number/],
     ['set tux --price 1,50', /decimal point/],
     ['set tux --price 1.999', /decimal point/],
     ['remove ..', /name of a toy/],
@@ -91,3 +95,18 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     await expect(running).rejects.toThrow(/not known.*interrupted.*--key [\w-]{36} /);
   });
 });
+
+it.each([true, false])(
+  'toys set --add reports the end of the rollback only at its first use: %s',
+  async (endedRollback) => {
+    const output = await run('set tux --add 3', {
+      before,
+      after: { ...before, quantity: 10 },
+      endedRollback,
+      hasEarlierRelease: false,
+    });
+
+    expect(output).toContain('7 → 10');
+    expect(output.includes('rollback to 0.6.0')).toBe(endedRollback);
+  },
+);

@@ -18,6 +18,7 @@ import { unlessInterrupted } from './interrupted-write.js';
 
 type CorrectionOptions = ClientOptions & {
   readonly quantity?: number;
+  readonly add?: number;
   /** The price in cents. */
   readonly price?: number;
   readonly key?: string;
@@ -34,6 +35,11 @@ export function addToyCorrections(toys: Command, { command, send, print }: Comma
       (status) => (status as StatusReport).hasEarlierRelease === false,
       () => false,
     );
+  const rollbackWarning = async (options: CorrectionOptions): Promise<string | undefined> => {
+    if (options.add === undefined && (await isNewStore(options))) return undefined;
+    const [change, release] = options.add === undefined ? ['correction', '0.1.2'] : ['--add', '0.6.0'];
+    return `This was the store's first ${change}. A rollback to ${release} now needs a backup from before it (docs/upgrading.md).`;
+  };
   const correct = async (
     action: ToyCorrection['action'],
     typedName: string,
@@ -42,11 +48,12 @@ export function addToyCorrections(toys: Command, { command, send, print }: Comma
     const correction = correctionOf(action, typedName, options);
     const sent = send(options, { kind: 'correct-toy', correction });
     const report = (await unlessInterrupted(sent, (why) => unknownOutcome(correction, why))) as ToyCorrectionReport;
-    const warnOfRollback = report.endedRollback && !(await isNewStore(options));
-    print(options, report, (result) => correctionLines(result, { warnOfRollback }));
+    const warning = report.endedRollback ? await rollbackWarning(options) : undefined;
+    print(options, report, (result) => correctionLines(result, warning));
   };
   command(toys, 'set <name>', 'set the stock of a toy, its price, or both')
     .option('--quantity <n>', 'how many are in stock from now on, 0 to 999,999,999', parseQuantity)
+    .option('--add <n>', 'add a delivery to the current stock; a negative number subtracts', parseUnits)
     .option('--price <amount>', 'the unit price, such as 25.99', parsePrice)
     .option('--key <key>', keyHelp, parseKey)
     .action((name: string, options: CorrectionOptions) => correct('set', name, options));
@@ -58,18 +65,21 @@ export function addToyCorrections(toys: Command, { command, send, print }: Comma
 function correctionOf(
   action: ToyCorrection['action'],
   typedName: string,
-  { quantity, price, key = randomUUID() }: CorrectionOptions,
+  { quantity, add, price, key = randomUUID() }: CorrectionOptions,
 ): ToyCorrection {
   const name = parseProductName(typedName);
   if (name === undefined)
     throw new LabError('invalid-command', `The name of a toy must have ${productNameRule}. Nothing was changed.`);
-  if (action === 'set' && quantity === undefined && price === undefined)
-    throw new LabError('invalid-command', 'Pass --quantity, --price or both. Nothing was changed.');
+  if (action === 'set' && (quantity ?? add ?? price) === undefined)
+    throw new LabError('invalid-command', 'Pass --quantity, --price or both, or --add. Nothing was changed.');
+  if (quantity !== undefined && add !== undefined)
+    throw new LabError('invalid-command', 'Pass --quantity or --add, not both. Nothing was changed.');
   return {
     key,
     action,
     name,
     ...(quantity !== undefined && { quantity }),
+    ...(add !== undefined && { add }),
     ...(price !== undefined && { priceCents: price }),
   };
 }
@@ -77,6 +87,14 @@ function correctionOf(
 function parseQuantity(text: string): number {
   if (/^\d+$/.test(text) && Number(text) <= correctedQuantityMax) return Number(text);
   throw new InvalidArgumentError(`It must be a whole number from 0 to ${correctedQuantityMax}.`);
+}
+
+function parseUnits(text: string): number {
+  const units = Number(text);
+  if (/^[-+]?\d+$/.test(text) && units !== 0 && Math.abs(units) <= correctedQuantityMax) return units;
+  throw new InvalidArgumentError(
+    `It must be a whole number from -${correctedQuantityMax} to ${correctedQuantityMax}, and not 0.`,
+  );
 }
 
 function parsePrice(text: string): number {
@@ -96,10 +114,7 @@ function amount(cents: number): string {
   return toDecimal(cents).toFixed(2);
 }
 
-function correctionLines(
-  { before, after, replayed }: ToyCorrectionReport,
-  { warnOfRollback }: { readonly warnOfRollback: boolean },
-): string {
+function correctionLines({ before, after, replayed }: ToyCorrectionReport, warning: string | undefined): string {
   const change = (from: string | number, to: string | number): string =>
     from === to ? `${to} (unchanged)` : `${from} → ${to}`;
   const lines = [
@@ -112,9 +127,6 @@ function correctionLines(
     lines.push(
       'Unless the store runs with RESTOCK=off, this toy will be refilled. To stop selling it, use toys remove.',
     );
-  if (warnOfRollback)
-    lines.push(
-      "This was the store's first correction. A rollback to 0.1.2 now needs a backup from before it (docs/upgrading.md).",
-    );
+  if (warning !== undefined) lines.push(warning);
   return lines.join('\n');
 }

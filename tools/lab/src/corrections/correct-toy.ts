@@ -14,7 +14,8 @@ export function correctToy(
 ): Promise<ToyCorrectionReport> {
   return retryOnCatalog(findCatalog, {
     name: 'correction',
-    send: async (catalog) => attemptOf(await catalog.correctToy(correction, { deadlineMs: attemptDeadlineMs })),
+    send: async (catalog) =>
+      attemptOf(await catalog.correctToy(correction, { deadlineMs: attemptDeadlineMs }), correction),
     unknownOutcome: (why) => unknownOutcome(correction, why),
   });
 }
@@ -32,16 +33,20 @@ export function unknownOutcome({ key }: ToyCorrection, why: string): LabError {
  * Classifies the catalog's response. `isVerdict` marks a final rejection: the catalog has stored it in its log, so it
  * is also the outcome of any earlier attempt with the same idempotency key.
  */
-function attemptOf(result: Awaited<ReturnType<CatalogClient['correctToy']>>): Attempt<ToyCorrectionReport> {
+function attemptOf(
+  result: Awaited<ReturnType<CatalogClient['correctToy']>>,
+  { add }: ToyCorrection,
+): Attempt<ToyCorrectionReport> {
   switch (result.kind) {
     case 'corrected':
       return { kind: 'done', result: result.report };
     case 'unknown_product':
       return { kind: 'rejected', error: new LabError('unknown-name', result.detail), isVerdict: true };
     case 'rejected':
-      return { kind: 'rejected', error: new LabError('invalid-command', result.detail), isVerdict: true };
+      // Before the first delivery, a rejection is not stored, and a delayed attempt may find another stock.
+      return { kind: 'rejected', error: new LabError('invalid-command', result.detail), isVerdict: add === undefined };
     case 'unsupported': {
-      const message = `The first correction needs the support of every catalog, but ${result.detail}. Repeat the command when that is resolved.`;
+      const message = `The first ${add === undefined ? 'correction' : '--add'} needs the support of every catalog, but ${result.detail}. Repeat the command when that is resolved.`;
       return { kind: 'rejected', error: new LabError('not-ready', message) };
     }
     case 'unavailable':

@@ -15,7 +15,11 @@ import { protocolPoints } from './store/protocol-points.js';
 import { storeEvents } from './store/store-events.js';
 
 export const simulation: Simulation<OrderPlan> = {
-  variants: { module: hostOption().description, prices: 'change all prices several times a second' },
+  variants: {
+    module: hostOption().description,
+    prices: 'change all prices several times a second',
+    deliveries: 'book deliveries and breakage, with retries',
+  },
   generate(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
     if (variant === 'slow') return generateOrderPlan(firstSeedWithSlowness + 2 * seed);
@@ -30,6 +34,7 @@ export const simulation: Simulation<OrderPlan> = {
       return { ...simulation.generate(seed, 'intents'), group: { ...plan.group, tuning } };
     }
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
+    if (variant === 'deliveries') return { ...plan, hasDeliveries: true };
     if (variant === 'upgrade') return { ...plan, releases: { earlier: ['order-1'], upgradedByRestart: false } };
     return plan;
   },

@@ -1,11 +1,24 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, wholeCollection } from '@quorumkit/cache';
-import { InjectReplicatedLog, LeaderError, type ReplicatedLog } from '@quorumkit/leader';
-import { logVersionWithCorrections, removedProductsMax } from '@toystore/contracts';
+import { InjectReplicatedLog, LeaderError, type ProposeOptions, type ReplicatedLog } from '@quorumkit/leader';
+import {
+  correctedQuantityMax,
+  logVersionWithCorrections,
+  logVersionWithDeliveries,
+  removedProductsMax,
+} from '@toystore/contracts';
 import { productCollection, productKey } from '../../products/product-key.js';
 import { LogVersion } from '../../upgrade/log-version.js';
-import type { Correction, CorrectionVerdict, StockCommand, StockResult } from '../stock/stock-command.js';
+import type {
+  CorrectCommand,
+  Correction,
+  CorrectionVerdict,
+  DeliverCommand,
+  Delivery,
+  StockCommand,
+  StockResult,
+} from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 export type CorrectionOutcome =
@@ -13,12 +26,12 @@ export type CorrectionOutcome =
   | (CorrectionVerdict & { readonly replayed: boolean })
   /** The idempotency key was already used for a different correction. Nothing was changed. */
   | { readonly kind: 'key_reused' }
-  /** The catalog replicas named in `blocker` may run a release that cannot edit or remove toys. Nothing changed. */
+  /** The catalog replicas named in `blocker` may run a release that lacks this kind of change. Nothing changed. */
   | { readonly kind: 'unsupported'; readonly blocker: string }
   /** The toy's update may be committed, and the caches not invalidated yet. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly error: unknown };
 
-/** Sets the stock or price of a toy, or removes it, once for each idempotency key. */
+/** Sets the stock or price of a toy, adds to its stock, or removes it, once for each idempotency key. */
 @Injectable()
 export class CorrectToys {
   constructor(
@@ -33,13 +46,15 @@ export class CorrectToys {
    *
    * @param deadline - The deadline of the proposal, as for `ReplicatedLog.propose`.
    */
-  async correct(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
-    // The first update or removal of a toy upgrades the log format. A mistyped name must not cause that upgrade, so an
-    // unknown toy is rejected here. After the upgrade, the command is proposed even for a missing toy, because an
-    // earlier attempt with this idempotency key may have removed that toy.
-    if (this.logVersion.current < logVersionWithCorrections && this.machine.ledger.find(correction.name) === undefined)
-      return { kind: 'unknown', replayed: false };
-    const blocker = await this.logVersion.upgradeBlockerFor(logVersionWithCorrections);
+  async correct(correction: Correction | Delivery, key: string, deadline?: number): Promise<CorrectionOutcome> {
+    const command = commandFor(correction);
+    const needs = command.kind === 'deliver' ? logVersionWithDeliveries : logVersionWithCorrections;
+    // The first command of each kind upgrades the log format. A mistyped name or number must not cause that upgrade, so
+    // it is rejected here. After the upgrade, every command is proposed, because an earlier attempt with this
+    // idempotency key may have removed the toy or its stock.
+    const rejection = this.logVersion.current < needs ? this.rejectionOf(command) : undefined;
+    if (rejection !== undefined) return { ...rejection, replayed: false };
+    const blocker = await this.logVersion.upgradeBlockerFor(needs);
     if (blocker !== undefined) return { kind: 'unsupported', blocker };
 
     let mayBeWritten = false;
@@ -48,7 +63,7 @@ export class CorrectToys {
         (outcome) => keysToInvalidate(correction, outcome),
         async () => {
           mayBeWritten = true;
-          const result = await this.propose(correction, key, deadline).catch((error: unknown) => {
+          const result = await this.propose(correction, { key, deadline, needs }).catch((error: unknown) => {
             if (error instanceof LeaderError && error.definite) mayBeWritten = false;
             throw error;
           });
@@ -62,22 +77,32 @@ export class CorrectToys {
     }
   }
 
+  private rejectionOf(command: CorrectCommand | DeliverCommand): CorrectionVerdict | undefined {
+    const { ledger } = this.machine;
+    if (command.kind === 'correct') return ledger.find(command.correction.name) ? undefined : { kind: 'unknown' };
+    const verdict = ledger.planDelivery(command);
+    return verdict.kind === 'corrected' ? undefined : verdict;
+  }
+
   /** Proposes a toy's update or removal. The same entry upgrades the log format, so no upgrade happens without one. */
-  private async propose(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
-    const { result, replayed } = await this.log.propose(
-      { kind: 'correct', correction, removedMax: removedProductsMax },
-      { key, deadline, needs: logVersionWithCorrections },
-    );
+  private async propose(correction: Correction | Delivery, options: ProposeOptions): Promise<CorrectionOutcome> {
+    const { result, replayed } = await this.log.propose(commandFor(correction), options);
     if (result.kind !== 'correction') throw new Error(`A correction had a result of the kind ${result.kind}.`);
     return isDeepStrictEqual(result.correction, correction) ? { ...result.verdict, replayed } : { kind: 'key_reused' };
   }
+}
+
+function commandFor(change: Correction | Delivery): CorrectCommand | DeliverCommand {
+  return change.action === 'add'
+    ? { kind: 'deliver', delivery: change, quantityMax: correctedQuantityMax }
+    : { kind: 'correct', correction: change, removedMax: removedProductsMax };
 }
 
 /**
  * A retry invalidates again, because the first attempt may have ended before the caches acknowledged. A removal
  * invalidates all products, because cached 404s for similar names may suggest the removed toy.
  */
-function keysToInvalidate({ action, name }: Correction, { kind }: CorrectionOutcome): readonly CacheKey[] {
-  if (kind === 'corrected' && action === 'set') return [productKey(name)];
+function keysToInvalidate({ action, name }: Correction | Delivery, { kind }: CorrectionOutcome): readonly CacheKey[] {
+  if (kind === 'corrected' && action !== 'remove') return [productKey(name)];
   return kind === 'corrected' || kind === 'removed' ? [wholeCollection(productCollection)] : [];
 }

@@ -1,4 +1,4 @@
-import { detailsOf, type ProductDetails, type StockItem } from '@toystore/contracts';
+import { detailsOf, type ProductDetails, productFields, type StockItem } from '@toystore/contracts';
 import { invariant } from './invariant.js';
 import type { InitialProduct } from './stock-command.js';
 
@@ -86,4 +86,14 @@ export function checked(product: ProductFigures): ProductFigures {
     `stock of ${name} is not conserved: ${initial} initial + ${restocked} restocked + ${adjusted} adjusted - ${sold} sold != ${current}`,
   );
   return product;
+}
+
+/** A snapshot states only the highest log version that it needs, so a delivery hides the version of a fork's field. */
+export function rejectUnknownFields(products: readonly ProductFigures[]): void {
+  const known: readonly string[] = productFields();
+  const unknown = products.flatMap(({ details = {} }) => Object.keys(details)).find((field) => !known.includes(field));
+  if (unknown !== undefined)
+    throw new Error(
+      `The stored products have the field ${unknown}, which this build lacks. Nothing was changed. Start a build that declares the field.`,
+    );
 }

@@ -16,6 +16,7 @@ export type StockCommand =
   | LeaseCommand
   | ImportCommand
   | CorrectCommand
+  | DeliverCommand
   | VersionCommand;
 
 /**
@@ -109,15 +110,36 @@ export interface CorrectCommand {
   readonly removedMax: number;
 }
 
+/** Adds units to a product's stock, or removes them if `units` is negative. It may also set the price. */
+export interface Delivery {
+  readonly action: 'add';
+  readonly name: string;
+  readonly units: number;
+  readonly priceCents?: number;
+}
+
+/**
+ * Logs a delivery, with an idempotency key. It is not a `CorrectCommand`, whose unknown fields release 0.6.0 would skip.
+ * It requires the log format version `logVersionWithDeliveries`.
+ */
+export interface DeliverCommand {
+  readonly kind: 'deliver';
+  readonly delivery: Delivery;
+  /** The highest stock after the delivery. The log entry carries it, because a later release may change it. */
+  readonly quantityMax: number;
+}
+
 export type CorrectionVerdict =
   | {
       readonly kind: 'corrected';
       readonly before: InitialProduct;
       /** The product after the correction. Absent if the correction removed it. */
       readonly after?: InitialProduct;
-      /** True if no manual correction of any product has taken effect before this one. */
+      /** True if no manual correction of any product has taken effect before. For a delivery, only deliveries count. */
       readonly first: boolean;
     }
+  /** Nothing changed, because a delivery would take the `stock` below 0 or above its limit. */
+  | { readonly kind: 'out_of_range'; readonly stock: number }
   /** Nothing changed: the product never existed, was removed earlier, or the limit on removed products is reached. */
   | { readonly kind: 'unknown' | 'removed' | 'too_many_removed' };
 
@@ -161,7 +183,7 @@ export type StockResult =
    * The log stores this result under the idempotency key. `correction` lets the caller detect a key that is reused for
    * a different correction.
    */
-  | { readonly kind: 'correction'; readonly correction: Correction; readonly verdict: CorrectionVerdict }
+  | { readonly kind: 'correction'; readonly correction: Correction | Delivery; readonly verdict: CorrectionVerdict }
   | { readonly kind: 'lease-recorded' }
   | { readonly kind: 'version-recorded' };
 

@@ -9,6 +9,7 @@ import {
   itemOf,
   type ProductFigures,
   reinstate,
+  rejectUnknownFields,
   reprice,
   restock,
   sell,
@@ -20,6 +21,7 @@ import type {
   CorrectionVerdict,
   DebitCommand,
   DebitReply,
+  DeliverCommand,
   ImportCommand,
   ImportOutcome,
   InitialProduct,
@@ -53,6 +55,7 @@ export interface StockSnapshot {
   readonly openCosts?: OpenCosts;
   /** The stock counters of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];
+  readonly hasDeliveries?: true;
 }
 
 /**
@@ -71,6 +74,7 @@ export class StockLedger {
   private readonly sessions = new SalesSessions();
   private loaded = false;
   private hasCorrections = false;
+  private hasDeliveries = false;
   private lastIndex = 0;
   private highestTerm = 0;
   private soldCount = 0;
@@ -100,6 +104,8 @@ export class StockLedger {
         return this.import(command);
       case 'correct':
         return { kind: 'correction', correction: command.correction, verdict: this.correct(command) };
+      case 'deliver':
+        return { kind: 'correction', correction: command.delivery, verdict: this.deliver(command) };
       default:
         return unreachable(command);
     }
@@ -110,6 +116,17 @@ export class StockLedger {
     const plan = planImport({ find: (name) => this.products.get(name), count: this.products.size }, products, fields);
     const count = this.products.size + plan.added.length;
     return count > productsMax ? { kind: 'too_many', count } : { kind: 'imported', plan };
+  }
+
+  /** Returns what a delivery would do to the current state, without changing it. */
+  planDelivery({ delivery: { name, units, priceCents }, quantityMax }: DeliverCommand): CorrectionVerdict {
+    const product = this.products.get(name);
+    if (product === undefined) return { kind: this.removed.has(name) ? 'removed' : 'unknown' };
+    const before = itemOf(product);
+    const quantity = before.quantity + units;
+    if (quantity < 0 || quantity > quantityMax) return { kind: 'out_of_range', stock: before.quantity };
+    const after = { ...before, quantity, priceCents: priceCents ?? before.priceCents };
+    return { kind: 'corrected', before, after, first: !this.hasDeliveries };
   }
 
   get isLoaded(): boolean {
@@ -197,6 +214,7 @@ export class StockLedger {
       ...(this.longestLease !== undefined && { longestLeaseMs: this.longestLease }),
       ...(till && { till, openCosts: this.sessions.openCosts() }),
       ...(this.hasCorrections && { removed: this.listRemoved() }),
+      ...(this.hasDeliveries && { hasDeliveries: true }),
     };
   }
 
@@ -205,6 +223,7 @@ export class StockLedger {
       isStockSnapshot(stored),
       'a snapshot of the stock must have version 1, 2 or 3; this one was written by other software',
     );
+    rejectUnknownFields(stored.products);
     this.lastIndex = stored.sequence;
     this.loaded = stored.loaded;
     this.highestTerm = stored.term;
@@ -215,6 +234,7 @@ export class StockLedger {
     this.similarNames.clear();
     for (const product of stored.products) this.add(checked(product));
     this.hasCorrections = stored.version === 3;
+    this.hasDeliveries = stored.hasDeliveries === true;
     this.removed.clear();
     for (const product of stored.removed ?? []) this.removed.set(product.name, checked(product));
     this.debits.restore(stored.settledThrough, stored.debits);
@@ -264,6 +284,16 @@ export class StockLedger {
     const { quantity = before.quantity, priceCents = before.priceCents } = correction;
     this.products.set(name, reprice(adjust(product, quantity, this.lastIndex), priceCents));
     return { kind: 'corrected', before, after: { ...before, quantity, priceCents }, first };
+  }
+
+  private deliver(command: DeliverCommand): CorrectionVerdict {
+    const verdict = this.planDelivery(command);
+    if (verdict.kind !== 'corrected') return verdict;
+    const { name, quantity, priceCents } = verdict.after as InitialProduct;
+    const product = this.products.get(name) as ProductFigures;
+    this.products.set(name, reprice(adjust(product, quantity, this.lastIndex), priceCents));
+    this.hasCorrections = this.hasDeliveries = true;
+    return verdict;
   }
 
   private add(product: ProductFigures): void {

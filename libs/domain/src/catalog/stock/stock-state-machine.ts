@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ReplicatedStateMachine, type CommittedEntry, type StateMachine } from '@quorumkit/leader';
-import { logVersionMax } from '@toystore/contracts';
+import { logVersionFor, logVersionMax } from '@toystore/contracts';
 import { type Observable, Subject } from 'rxjs';
 import type { StockCommand, StockResult } from './stock-command.js';
 import { StockLedger } from './stock-ledger.js';
@@ -10,6 +10,8 @@ import { StockLedger } from './stock-ledger.js';
 export class StockStateMachine implements StateMachine<StockCommand, StockResult> {
   readonly ledger = new StockLedger();
   readonly commands: number = logVersionMax;
+  /** @internal */
+  readonly commandsFor = logVersionFor;
   private readonly changes = new Subject<void>();
   private cachedDigest: string | undefined;
 

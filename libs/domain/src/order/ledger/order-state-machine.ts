@@ -1,5 +1,5 @@
 import { type CommittedEntry, ReplicatedStateMachine, type SnapshotParts, type StateMachine } from '@quorumkit/leader';
-import { logVersionMax } from '@toystore/contracts';
+import { logVersionFor, logVersionMax } from '@toystore/contracts';
 import { type Observable, Subject } from 'rxjs';
 import type { OrderCommand, OrderCommandResult } from './order-command.js';
 import { OrderLedger, type SettledIntent } from './order-ledger.js';
@@ -15,6 +15,8 @@ export type LedgerChange =
 export class OrderStateMachine implements StateMachine<OrderCommand, OrderCommandResult> {
   readonly ledger = new OrderLedger();
   readonly commands: number = logVersionMax;
+  /** @internal */
+  readonly commandsFor = logVersionFor;
   private readonly changes = new Subject<LedgerChange>();
 
   /**

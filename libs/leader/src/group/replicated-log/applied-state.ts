@@ -187,7 +187,8 @@ export class AppliedState {
   }
 
   private stopAtLater(index: number, needs: number): void {
-    const commands = commandsOf(this.stateMachine);
+    if (needs === 0) return;
+    const commands = Math.min(commandsOf(this.stateMachine), this.stateMachine.commandsFor?.(needs) ?? Infinity);
     if (needs > commands) throw new LaterCommandError(index, needs, commands);
   }
 

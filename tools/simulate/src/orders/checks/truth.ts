@@ -1,7 +1,7 @@
 import type { CommittedEntry } from '@quorumkit/leader';
 import type { OrderRequest } from '@toystore/contracts';
 import type { OrderCommand, OrderCommandResult, Settlement } from '@toystore/domain/order';
-import type { StockCommand, StockResult } from '@toystore/domain/catalog';
+import type { Delivery, StockCommand, StockResult } from '@toystore/domain/catalog';
 import type { World } from '../../world/world.js';
 
 /** A stock deduction for one order that the catalog has executed, with its position in the catalog's log. */
@@ -33,6 +33,8 @@ export class Truth {
   /** How each order attempt (intent) ended, by its id. */
   readonly settlements = new Map<number, Settlement>();
   readonly intentOfKey = new Map<string, number>();
+  /** The deliveries that the catalog has applied, by their unique prices. */
+  readonly deliveries = new Map<number | undefined, Delivery & { readonly index: number }>();
   private readonly orderLog = new Map<number, string>();
   private readonly stockLog = new Map<number, string>();
   /** Quantity of each product after each entry that the catalog applied. */
@@ -135,6 +137,12 @@ export class Truth {
     if (result.kind === 'restocked') for (const name of result.names) this.restocks.set(name, index);
     const taken = new Map<string, number>();
     const intents = this.executed(entry, result, taken);
+    if (command.kind === 'deliver' && result.kind === 'correction' && result.verdict.kind === 'corrected') {
+      const { delivery } = command;
+      if (this.deliveries.has(delivery.priceCents)) this.world.violate('Adds Up', `entry ${index} repeats a delivery`);
+      this.deliveries.set(delivery.priceCents, { ...delivery, index });
+      taken.set(delivery.name, -delivery.units);
+    }
     // The stock must fall by exactly the units that this entry sells for the first time.
     for (const [name, current] of this.stockAt.get(index) ?? []) {
       const left = (before.get(name) ?? 0) - current;
@@ -200,7 +208,15 @@ export class Truth {
 
   /** Called when a restock is complete: each cache has acknowledged its invalidation, or its lease has expired. */
   restockAcknowledged(names: readonly string[]): void {
-    for (const name of names) this.restocksKnown.set(name, this.restocks.get(name) ?? 0);
+    for (const name of names)
+      this.restocksKnown.set(name, Math.max(this.restockKnown(name), this.restocks.get(name) ?? 0));
+  }
+
+  /** Like a complete restock, an acknowledged delivery must show in every later read. */
+  deliveryAcknowledged({ name, priceCents }: Delivery): void {
+    const index = this.deliveries.get(priceCents)?.index;
+    if (index === undefined) this.world.violate('Adds Up', `an acknowledged delivery of ${name} was never applied`);
+    else this.restocksKnown.set(name, Math.max(this.restockKnown(name), index));
   }
 
   /** Returns the catalog log index of the product's last complete restock (see `restockAcknowledged`). */

@@ -14,6 +14,7 @@ const noNewSession: Edit = [
 ];
 
 const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
+const deliverySource = 'docs/store/catalog.md#correcting-the-catalog';
 const costSource = 'docs/internals/decisions.md#costs-never-raise-the-log-version';
 
 /** Mutants of the usual order path: the catalog sells the stock, then one consensus round records the order. */
@@ -247,6 +248,26 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     likelySeed: 1,
     where: 'prices',
     edits: [[`${order}/ledger/unit-prices.js`, 'runs.push([number, priceCents]);', ';']],
+  },
+  {
+    name: 'delivery without key',
+    description: 'A retried delivery adds its units again.',
+    rule: 'A delivery is proposed with its idempotency key.',
+    source: deliverySource,
+    breaks: 'Adds Up',
+    likelySeed: 1,
+    where: 'deliveries',
+    edits: [[`${catalog}/corrections/correct-toys.js`, '{ key, deadline, needs }', '{ deadline, needs }']],
+  },
+  {
+    name: 'delivery invalidates nothing',
+    description: 'A cache serves the stock from before a delivery.',
+    rule: 'A delivery is acknowledged after the caches have dropped its toy.',
+    source: deliverySource,
+    breaks: 'Fresh Reads',
+    likelySeed: 1,
+    where: 'deliveries',
+    edits: [[`${catalog}/corrections/correct-toys.js`, 'return [productKey(name)];', 'return [];']],
   },
   {
     name: 'order in flight reported as not placed',

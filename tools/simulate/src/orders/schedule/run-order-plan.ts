@@ -4,6 +4,7 @@ import { checkAtRest, isAtRest } from '../checks/at-rest.js';
 import { Freshness } from '../checks/freshness.js';
 import { watchProgress } from '../checks/progress.js';
 import { FaultInjector } from '../faults/fault-injector.js';
+import { bookDeliveries } from '../store/deliveries.js';
 import { Shoppers } from '../store/shoppers.js';
 import { Store } from '../store/store.js';
 import { withVirtualGlobals } from '../../world/virtual-globals.js';
@@ -33,6 +34,7 @@ export async function runOrderPlan(
     const checkProgress = plan.isOnlySlow === true ? watchProgress(store, shoppers, plan) : undefined;
     const beganAt = world.now;
     for (const wishes of habits.wishes) shoppers.begin(wishes, habits);
+    if (plan.hasDeliveries === true) void bookDeliveries(store, shoppers);
     injector.schedule(plan.faults);
     await world.runUntil(beganAt + faultsMs);
     checkProgress?.();

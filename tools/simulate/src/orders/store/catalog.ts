@@ -22,6 +22,9 @@ import {
   CatalogEpoch,
   CatalogLeadership,
   CatalogOpening,
+  type CorrectionOutcome,
+  CorrectToys,
+  type Delivery,
   ImportToys,
   type InitialProduct,
   LoggedLeases,
@@ -66,6 +69,7 @@ interface Run {
   readonly leadership: CatalogLeadership;
   readonly opening: CatalogOpening;
   readonly importToys: ImportToys;
+  readonly correctToys: CorrectToys;
   readonly readStock: ReadStock;
   readonly restock: Restock;
   readonly takeDebits: TakeDebits;
@@ -137,14 +141,16 @@ export class Catalog extends GroupMember<Run> {
         const restockLog = this.watched(log, { after: 'restock logged' });
         const epoch = new CatalogEpoch();
         const leases = new LoggedLeases(machine, log);
+        const logVersion = logVersionOf(store, process, hosted);
         this.run = {
-          logVersion: logVersionOf(store, process, hosted),
+          logVersion,
           hosted,
           machine,
           epoch,
           leadership: new CatalogLeadership(epoch, hosted.election, store.hasStandBys),
           opening: new CatalogOpening(machine, log, publisher, leases, epoch, { read: () => this.initialStock() }),
           importToys: new ImportToys(machine, log, publisher),
+          correctToys: new CorrectToys(machine, log, publisher, logVersion),
           readStock: new ReadStock(machine, epoch),
           restock: new Restock(machine, restockLog, publisher, epoch),
           takeDebits: new TakeDebits(machine, debitLog, publisher),
@@ -210,6 +216,14 @@ export class Catalog extends GroupMember<Run> {
       const version = `${taken.version.epoch};${taken.version.sequence}`;
       return { kind: 'results', results: taken.results, version };
     });
+  }
+
+  /** Handles `POST /toys/deliveries`. */
+  async deliver(delivery: Delivery, key: string): Promise<CorrectionOutcome | Unavailable | Misdirected> {
+    const { run, store, process } = this;
+    if (store.isEarlier(process)) return { kind: 'unsupported', blocker: 'no such route' };
+    if (run === undefined || !run.leadership.isServing) return this.notOpen;
+    return this.orLater(() => run.correctToys.correct(delivery, key));
   }
 
   /** The response of a catalog that is not serving. If there are other catalogs, it directs the caller to them. */

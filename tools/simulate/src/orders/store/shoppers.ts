@@ -257,7 +257,7 @@ export class Shoppers {
 }
 
 /** Faults are expected to make calls fail. Any other exception is a bug. */
-function ignoreCallFailure(error: unknown): undefined {
+export function ignoreCallFailure(error: unknown): undefined {
   if (typeof (error as { readonly definite?: unknown }).definite !== 'boolean') throw error;
   return undefined;
 }
