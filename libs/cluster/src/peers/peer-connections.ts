@@ -32,11 +32,12 @@ export class PeerConnections {
   /** Returns a transport to the peer, which connects lazily. The caller must close the transport. */
   open({ id, url }: Peer, { connections, stream, streamedReads }: ConnectionOptions): HttpTransport {
     const { sign, deriveKey } = this.authenticator.calling;
-    const peer = { baseUrl: url, receiver: id };
-    const ends = { ...peer, self: this.settings.nodeId, deriveKey };
-    const alternative = streamedReads === undefined ? undefined : new ReadStream(streamedReads, ends);
-    const http = new AxiosTransport(this.http, { ...peer, sign, connections, lookup: lookUpHost, alternative });
-    if (stream === undefined) return http;
-    return new StreamTransport({ ...ends, ...stream, http });
+    const peer = { baseUrl: url, receiver: id, self: this.settings.nodeId, deriveKey };
+    const options = { ...peer, sign, connections, lookup: lookUpHost };
+    const http =
+      streamedReads === undefined
+        ? new AxiosTransport(this.http, options)
+        : new ReadStream(this.http, { ...options, pathPrefix: streamedReads });
+    return stream === undefined ? http : new StreamTransport({ ...peer, ...stream, http });
   }
 }

@@ -55,7 +55,11 @@ beforeEach(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   http = new HttpService(axios.create({ proxy: false }));
-  const peers = new PeerConnections(http, { calling: { deriveKey } } as never, { nodeId: 'frontend' } as never);
+  const peers = new PeerConnections(
+    http,
+    { calling: { deriveKey, sign: () => ({ signature: 'yes' }) } } as never,
+    { nodeId: 'frontend' } as never,
+  );
   transport = peers.open(
     { id: 'peer', url },
     { connections: 4, streamedReads: '/toys/', stream: { takes: ({ method }) => method === 'POST' } },
@@ -92,7 +96,7 @@ describe('while a stream for reads is open', () => {
   });
 
   it.each<[string, () => object, object]>([
-    ['parameters', () => ({ params: { a: 1 } }), { path: '/toys/tux?a=1' }],
+    ['parameters', () => ({ params: { a: 1 } }), { path: '/toys/tux?a=1', headers: { signature: 'yes' } }],
     ['URL', () => ({ url: `${url}/toys/fox` }), { path: '/toys/fox' }],
     ['credentials', () => ({ auth: { username: 'a', password: 'b' } }), { headers: { authorization: 'Basic YTpi' } }],
   ])("an interceptor can set a read's %s", async (_, settings, expected) => {

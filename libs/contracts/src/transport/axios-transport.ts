@@ -3,7 +3,7 @@ import * as https from 'node:https';
 import type { LookupFunction } from 'node:net';
 
 import type { HttpService } from '@nestjs/axios';
-import type { AxiosAdapter, AxiosRequestConfig } from 'axios';
+import type { AxiosRequestConfig, AxiosResponse } from 'axios';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
@@ -29,22 +29,18 @@ export interface AxiosTransportOptions extends TransportOptions {
   readonly connections?: number;
   /** Resolves the peer's host name. Default: `dns.lookup`. */
   readonly lookup?: LookupFunction;
-  /** @internal Another connection to the same peer, which carries some calls in place of axios's HTTP adapter. */
-  readonly alternative?:
-    | {
-        /** @param original - The request before the interceptors have run. */
-        adapterFor(call: TransportCall, original: AxiosRequestConfig): AxiosAdapter | undefined;
-        closeIfIdle(): void;
-        close(): Promise<void>;
-      }
-    | undefined;
+  /** @internal Called when the idle connections are closed, because they may be dead. */
+  readonly onStale?: () => void;
 }
+
+type Dispatch = (config: AxiosRequestConfig) => Promise<AxiosResponse<Buffer>>;
 
 type AbortReason = 'deadline' | 'caller';
 
 /** The state of one call, which is shared by its first request and its retry after a 401 response. */
 interface Exchange {
   readonly signal: AbortSignal;
+  readonly dispatch: Dispatch;
   /** Whether the current request is known to be waiting for a connection, so that the peer cannot have received it. */
   isUnsent: boolean;
 }
@@ -78,7 +74,12 @@ export class AxiosTransport implements HttpTransport {
     this.repeatAgent = new this.protocol.Agent(pool);
   }
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  request(call: TransportCall): Promise<TransportAnswer> {
+    return this.requestWith(call, (config) => this.httpService.axiosRef.request(config));
+  }
+
+  /** @internal Lets an axios adapter send a call whose interceptors have already run. */
+  async requestWith(call: TransportCall, dispatch: Dispatch): Promise<TransportAnswer> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.options.receiver };
     const error = errorBeforeSending(call, target, { isClosed: this.isClosed });
     if (error !== undefined) throw error;
@@ -93,7 +94,7 @@ export class AxiosTransport implements HttpTransport {
     const onAbort = giveUp('caller');
     call.signal?.addEventListener('abort', onAbort, { once: true });
     this.inFlight.add(abort);
-    const exchange: Exchange = { signal: abort.signal, isUnsent: false };
+    const exchange: Exchange = { signal: abort.signal, dispatch, isUnsent: false };
     if (call.isRepeat === true) this.closeIdleConnections();
     try {
       const reply = await this.send(call, prepareCall(call, this.options), exchange);
@@ -117,21 +118,16 @@ export class AxiosTransport implements HttpTransport {
     for (const abort of this.inFlight) abort.abort();
     this.agent.destroy();
     this.repeatAgent.destroy();
-    await this.options.alternative?.close();
   }
 
-  /** If one connection is dead or leads to another process, the others probably do the same. */
-  private closeIdleConnections(): void {
+  /** @internal If one connection is dead or leads to another process, the others probably do the same. */
+  closeIdleConnections(): void {
     for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
-    this.options.alternative?.closeIfIdle();
+    this.options.onStale?.();
   }
 
   private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
-    const { axiosRef } = this.httpService;
-    const config = this.configOf(call, prepared, exchange);
-    // An adapter that the application has chosen replaces axios's list of built-in ones, and must see every call.
-    if (Array.isArray(axiosRef.defaults.adapter)) config.adapter = this.options.alternative?.adapterFor(call, config);
-    const reply = await axiosRef.request<Buffer>(config);
+    const reply = await exchange.dispatch(this.configOf(call, prepared, exchange));
     return { status: reply.status, headers: reply.headers as TransportAnswer['headers'], body: reply.data };
   }
 
