@@ -273,3 +273,4 @@ export {
 } from './validation/property.js';
 export { isMessageClass, type MessageClass, type PropertyDocs } from './validation/property-spec.js';
 export { FieldProblem } from './validation/field-problem.js';
+export { AssignmentStore, type KeepAlive, type ShopperApi } from './clients/assignment-store.js';

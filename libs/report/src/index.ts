@@ -15,7 +15,7 @@ export {
   servedNobody,
 } from './fleet/fleet-report.js';
 export { latencyCharts, latencyTable, milliseconds, type RunSeries } from './fleet/latency-charts.js';
-export type { RequirementId, RequirementResult } from './fleet/requirement-result.js';
+export { gradedRequirements, type RequirementId, type RequirementResult } from './fleet/requirement-result.js';
 export { CourseRecorder, type CourseSlice, lengthOf, type Pause, type RunCourse } from './fleet/run-course.js';
 export { hasEnoughSamples, sampleRule, shownPercentile } from './fleet/sample-size.js';
 export { sweepWarning } from './fleet/sweep-warning.js';

@@ -64,7 +64,7 @@ describe('checkHistory with a simulated store', () => {
   const busy = { clients: 5, visits: 60, toys: 3, stock: 60, level: 60, restock: 'periodically' } as const;
 
   it.each(seeds(5))(
-    'passes a correct store that sells out on every requirement except recovery, which needs an outage to be checked (seed %i)',
+    'passes a correct store that sells out on every requirement except recovery, which is never graded (seed %i)',
     (seed) => {
       const results = checkHistory(simulateHistory({ ...busy, seed }), soldOut);
 
@@ -190,14 +190,15 @@ describe("checkHistory, which checks a history of reads and orders against the t
   });
 
   it.each([
-    ['passed', [unknown(1, 10), sale(1, 1, 20)]],
-    ['not-checked', [sale(1, 1, 10), unknown(1, 20)]],
-  ])(
-    'passes the recovery requirement only if an order succeeds after the outage (expected status: %s)',
-    (status, orders) => {
-      expect(statusOf(history([], orders), 'recovery')).toBe(status);
-    },
-  );
+    ['acknowledged 1 after', [unknown(1, 10), sale(1, 1, 20)]],
+    ['acknowledged none after', [sale(1, 1, 10), unknown(1, 20)]],
+  ])('describes a recovery (%s), but never grades it', (detail, orders) => {
+    expect(checkHistory(history([], orders), soldOut)[5]).toMatchObject({
+      id: 'recovery',
+      status: 'not-checked',
+      detail: expect.stringContaining(detail),
+    });
+  });
 
   it('fails the valid-responses requirement when a response could not be parsed', () => {
     expect(statusOf(history([], [], { wrongAnswers: ['not JSON'] }), 'valid-responses')).toBe('failed');
@@ -219,6 +220,23 @@ describe("checkHistory, which checks a history of reads and orders against the t
       expect(statusOf(history(reads, [], { orders }), 'valid-responses')).toBe(status);
     },
   );
+
+  const nine = [read(9, 10), read(9, 30)];
+
+  it.each<[string, string, ReadEvent[], OrderEvent[], Partial<History>, RestockRule]>([
+    ['failed', 'both reads show the stock', nine, [], {}, soldOut],
+    ['failed', 'a sale leaves just enough', [read(9, 10), read(3, 30)], [sale(1, 6, 15)], {}, never],
+    ['failed', 'the toy was restocked earlier', [read(1, 2), read(0, 7), ...nine], [sale(1, 1, 4)], {}, soldOut],
+    ['passed', 'an unknown order may have taken the stock', nine, [unknown(7, 5)], {}, soldOut],
+    ['passed', 'no read follows', [read(9, 10)], [], {}, soldOut],
+    ['passed', 'a correction lowered the stock', [read(9, 10), read(8, 30)], [], {}, soldOut],
+    ['passed', 'the stock has risen since', [read(9, 10), read(100, 30)], [], {}, soldOut],
+    ['passed', 'the reads may be stale', [read(9, 2), ...nine], [sale(1, 9, 5)], {}, soldOut],
+    ['passed', 'there is another shopper', nine, [], { otherOrders: [{ number: 1 }] }, soldOut],
+    ['passed', 'the stock may change at any time', nine, [], {}, { kind: 'any' }],
+  ])('marks valid-responses as %s for one rejected order if %s', (status, _, reads, orders, more, rule) => {
+    expect(statusOf(history(reads, [...orders, rejected(3)], more), 'valid-responses', rule)).toBe(status);
+  });
 
   it('does not check sales for overselling once the history is full and no longer records reads of the stock', () => {
     const log = new HistoryLog(0, 1);

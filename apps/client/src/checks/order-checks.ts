@@ -41,8 +41,8 @@ export function checkUniqueNumbers({ orders }: History): Finding {
 }
 
 /**
- * Checks that the store acknowledged an order after the last outage. This check never fails, because the client cannot
- * know whether enough replicas were running.
+ * Describes whether the store acknowledged an order after the last outage. That is not graded: a pass would need a
+ * visible outage, and the client cannot know whether enough replicas were running.
  */
 export function checkRecovery({ orders }: History): Finding {
   if (!orders.some(isPlaced)) return { status: 'not-checked', detail: 'No order was acknowledged.' };
@@ -56,7 +56,7 @@ export function checkRecovery({ orders }: History): Finding {
   const outage = `${counted(affected.length, 'order')} failed or needed a retry`;
   if (recovered > 0)
     return {
-      status: 'passed',
+      status: 'not-checked',
       detail: `${outage}, and the store acknowledged ${recovered} after the last of them was sent.`,
     };
   const detail = `${outage}, and the store acknowledged none after the last one. Either it did not recover, or the run ended too early.`;

@@ -1,3 +1,4 @@
+import type { ShopperApi } from '@toystore/contracts';
 import type { RequirementResult, RunReport } from '@toystore/report';
 import { randomUUID } from 'node:crypto';
 import { checkHistory } from '../checks/check-history.js';
@@ -6,7 +7,6 @@ import type { History, OtherOrder, RestockRule } from '../checks/history.js';
 import { firstOutsideOrder, numbersToLookUp } from '../checks/other-shoppers.js';
 import { readFailure } from '../session/attempt-outcome.js';
 import type { Interruption } from '../session/run-session.js';
-import type { ShopperApi } from '../store/assignment-store.js';
 import type { StoreConnection } from '../store/store-connector.js';
 import { applyDiagnosis, diagnoseLookups } from './diagnose-lookups.js';
 
@@ -19,6 +19,7 @@ export interface CheckOptions {
 
 /** By how much the order that tests overselling exceeds the highest stock seen. No restock should be this large. */
 const oversizeMargin = 1_000_000_000;
+const stockRequirements = ['valid-responses', 'fresh-stock', 'no-overselling'];
 const int32Max = 2 ** 31 - 1;
 const deadlineMs = 10_000;
 
@@ -37,7 +38,7 @@ export async function checkStore(
     let history = recorded;
     let results = checkHistory(history, restock);
     // Look up other shoppers' orders only if the stock looks wrong, because they serve only to explain that.
-    if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
+    if (results.some(({ id, examples }) => stockRequirements.includes(id) && examples.length > 0))
       history = { ...history, otherOrders: await findOtherOrders(history, options) };
     // This may place orders, so it follows the search for other shoppers' orders.
     const probe = { store: connection.store(), isOwnStore: connection.isOwnStore(), signal: interruption.giveUp };

@@ -1,9 +1,9 @@
+import type { ShopperApi } from '@toystore/contracts';
 import type { RunReport } from '@toystore/report';
 import { randomUUID } from 'node:crypto';
 import type { History } from '../checks/history.js';
 import { excerpt } from '../report/printable.js';
 import { readFailure } from '../session/attempt-outcome.js';
-import type { ShopperApi } from '../store/assignment-store.js';
 
 /** Why shoppers could not read orders back. */
 export type LookupDiagnosis =

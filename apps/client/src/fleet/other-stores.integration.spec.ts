@@ -84,7 +84,35 @@ describe('runFleet (the load-testing client) against a third-party implementatio
     expect(report).toMatchObject({ ok: true, idempotencyKeys: false });
     expect(withStatus(report, 'not-checked')).toEqual(['recovery']);
     expect(reportText(report)).toMatch(/^passed +No order number is assigned twice$/m);
-    expect(reportText(report)).toContain('1 of 6 requirements could not be checked.');
+    expect(reportText(report) + fleetPage(report)).not.toMatch(/could not be checked|after an outage/);
+  });
+
+  it.each([
+    [404, ['valid-responses']],
+    [503, []],
+    [408, []],
+    [429, []],
+  ])('grades a store that responds with %i to every order after the third: %j fails', async (status, failed) => {
+    respond = (call) => (call.method === 'POST' && store.orders.length >= 3 ? error(status) : store.respond(call));
+
+    expect(withStatus(await shop({ requests: 8 }), 'failed')).toEqual(failed);
+  });
+
+  it('uses the stock-trading form, but only if /products knows none of the names', async () => {
+    const paths = new Set<string>();
+    respond = (call) => (paths.add(call.path), store.respond(call));
+    await shop({ toys: ['Fox', 'Tux'], probs: [0] });
+    expect([...paths].join()).not.toContain('/stocks');
+    store.afterOrder = () => void store.faults.push(ok({ transaction_number: store.orders.length - 1 }));
+    respond = (call) =>
+      call.path.startsWith('/products')
+        ? error(404)
+        : store.respond({ ...call, path: call.path.replace('stocks', 'products') });
+
+    const report = await shop({ clients: 2 });
+
+    expect(withStatus(report, 'passed')).toHaveLength(5);
+    expect(store.orders[0]).toMatchObject({ type: 'buy' });
   });
 
   it('reports failed requirements for a store that shows the same stock forever and sells without a limit', async () => {
@@ -94,7 +122,7 @@ describe('runFleet (the load-testing client) against a third-party implementatio
 
     expect(report.ok).toBe(false);
     expect(withStatus(report, 'failed')).toEqual(['fresh-stock', 'no-overselling']);
-    expect(reportText(report)).toContain('2 of 6 requirements FAILED');
+    expect(reportText(report)).toContain('2 of 5 requirements FAILED');
     expect(fleetPage(report)).toContain('FAILED: Nothing is sold beyond the stock.');
   });
 
@@ -125,7 +153,7 @@ describe('runFleet (the load-testing client) against a third-party implementatio
     expect(new Set(store.keysSeen).size).toBe(store.keysSeen.length);
     expect(store.orders).toHaveLength(3);
     expect(report).toMatchObject({ ok: true, runs: [{ orders: { placed: 2, unknown: 1, unresolved: 0 } }] });
-    expect(withStatus(report, 'passed')).toContain('recovery');
+    expect(withStatus(report, 'not-checked')).toContain('recovery');
   });
 
   it('does not resend an order whose outcome an earlier run left unknown', async () => {
@@ -241,7 +269,7 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     expect(reportText(report)).not.toMatch(/(?!\n)\p{Cc}|x{1000}/u);
   });
 
-  it.each([500, 400])(
+  it.each([500, 408, 429])(
     'does not fail the run because of one failed order (status %i), but lists that failure in the report',
     async (status) => {
       let orders = 0;

@@ -113,7 +113,7 @@ export async function runFleet(options: FleetOptions): Promise<FleetReport> {
     }
     const { runs, requirements } = await checkStore(history, shopped, {
       connection: connector.connect(urlsOf(options)[0], 'checker'),
-      restock: options.restock ?? { kind: 'sold-out' },
+      restock: options.restock ?? { kind: connector.tradesStocks ? 'never' : 'sold-out' },
       interruption,
     });
     return {

@@ -1,6 +1,7 @@
 import {
   describeFailedRequest,
   type FleetReport,
+  gradedRequirements,
   type LatencySummary,
   type RequirementResult,
   type RunReport,
@@ -99,7 +100,7 @@ function requirementLines({ requirements, idempotencyKeys }: FleetReport): reado
   const indent = ' '.repeat(13);
   return [
     '',
-    ...requirements.flatMap(({ status, title, detail, examples }) => [
+    ...gradedRequirements(requirements).flatMap(({ status, title, detail, examples }) => [
       `${statusLabels[status].padEnd(indent.length)}${title}`,
       `${indent}${detail}`,
       ...examples.map((example) => `${indent}- ${example}`),

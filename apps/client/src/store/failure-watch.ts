@@ -1,5 +1,5 @@
+import type { ShopperApi } from '@toystore/contracts';
 import type { FailedRequest } from '@toystore/report';
-import type { ShopperApi } from './assignment-store.js';
 import { FailureLog } from './failure-log.js';
 import type { RecordingTransport } from './recording-transport.js';
 

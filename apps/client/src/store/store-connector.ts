@@ -1,7 +1,10 @@
 import {
+  AssignmentStore,
   ConnectionFailedError,
   headerNames,
+  type KeepAlive,
   productPath,
+  type ShopperApi,
   StoreClient,
   UnexpectedAnswerError,
 } from '@toystore/contracts';
@@ -9,7 +12,6 @@ import { randomUUID } from 'node:crypto';
 import { readFailure } from '../session/attempt-outcome.js';
 import type { RetryPolicy } from '../session/retry-policy.js';
 import type { SessionClock } from '../session/run-session.js';
-import { AssignmentStore, type KeepAlive, type ShopperApi } from './assignment-store.js';
 import type { Failure } from './failure-log.js';
 import type { FailureWatch } from './failure-watch.js';
 import { RecordingTransport } from './recording-transport.js';
@@ -41,6 +43,8 @@ interface Link {
   readonly transport: RecordingTransport;
   readonly sessionId: string;
   readonly store: () => ShopperApi;
+  /** The client for the assignment's stock-trading form. */
+  readonly stocks: ShopperApi;
 }
 
 /**
@@ -66,7 +70,7 @@ const ownProblemType = 'urn:toystore:problem:';
  */
 export class StoreConnector {
   /** Undefined until the store has responded to the request that identifies it. */
-  private kind: 'own' | 'other' | undefined;
+  private kind: 'own' | 'other' | 'stocks' | undefined;
   private identification: Promise<void> | undefined;
   private hasServed = false;
   private readonly keepAlive: KeepAlive = { isReliable: true };
@@ -78,13 +82,25 @@ export class StoreConnector {
     return this.options.idempotencyKeys ?? this.kind === 'own';
   }
 
+  /** Whether the store has the assignment's stock-trading form, which has no restocks. */
+  get tradesStocks(): boolean {
+    return this.kind === 'stocks';
+  }
+
   /** Creates one shopper's connection. If `failures` is given, it records the failed requests of its `store()`. */
   connect(url: string, client: string, failures?: FailureWatch): StoreConnection {
     const transport = new RecordingTransport(new ShopperTransport(url));
     const sessionId = `${client}-${randomUUID().slice(0, 8)}`;
     const own = new StoreClient(transport, { sessionId });
     const other = new AssignmentStore(transport, this.keepAlive);
-    const link: Link = { url, transport, sessionId, store: () => (this.kind === 'own' ? own : other) };
+    const stocks = new AssignmentStore(transport, this.keepAlive, 'stocks');
+    const link: Link = {
+      url,
+      transport,
+      sessionId,
+      stocks,
+      store: () => ({ own, other, stocks })[this.kind ?? 'other'],
+    };
     return {
       toys: ({ failFast }) => this.findToys(link, { failFast }),
       store: () => failures?.watch(link.store(), transport) ?? link.store(),
@@ -147,7 +163,23 @@ export class StoreConnector {
     await this.identification;
   }
 
-  private async requestToys({ url, store, transport }: Link): Promise<readonly string[]> {
+  private async requestToys(link: Link): Promise<readonly string[]> {
+    const { toys, stop: signal } = this.options;
+    try {
+      return await this.requestProducts(link);
+    } catch (error) {
+      if (toys === undefined || this.kind === 'own' || !(error instanceof StoreUnreachableError)) throw error;
+      for (const toy of toys) {
+        const response = await link.stocks.product(toy, { deadlineMs, signal }).catch(readFailure);
+        if (response.kind !== 'product') continue;
+        this.kind = 'stocks';
+        return toys;
+      }
+      throw error;
+    }
+  }
+
+  private async requestProducts({ url, store, transport }: Link): Promise<readonly string[]> {
     const { toys, stop: signal } = this.options;
     if (toys === undefined) {
       const response = await store().products({ deadlineMs, signal });

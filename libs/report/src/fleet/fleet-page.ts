@@ -6,7 +6,7 @@ import { courseParts, courseRows, secondsOf } from './course-rows.js';
 import { describeFailedRequest, type FailedRequest } from './failed-request.js';
 import type { FleetReport, RunReport } from './fleet-report.js';
 import { latencyCharts, latencyTable } from './latency-charts.js';
-import type { RequirementResult } from './requirement-result.js';
+import { gradedRequirements, type RequirementResult } from './requirement-result.js';
 import { sampleRule } from './sample-size.js';
 import { sweepWarning } from './sweep-warning.js';
 import { verdict } from './verdict.js';
@@ -27,7 +27,9 @@ export function fleetPage(report: FleetReport): string {
 <p class="soft">${runs[0]?.clients ?? 0} shoppers at <code>${url}</code>, seed ${seed}.</p>`,
     body: [
       ...(failedRequests.length === 0 ? [] : [section('Failed requests', failureList(failedRequests))]),
-      ...(requirements === undefined ? [] : [section('Requirements', markup`${requirements.map(requirement)}`)]),
+      ...(requirements === undefined
+        ? []
+        : [section('Requirements', markup`${gradedRequirements(requirements).map(requirement)}`)]),
       section(
         'Latency',
         markup`<p>p50 is the median latency. 1% of the requests took longer than p99. ${sampleRule}</p>

@@ -13,3 +13,8 @@ export interface RequirementResult {
   /** The first few observations that violate the requirement, or that the client could not decide. */
   readonly examples: readonly string[];
 }
+
+/** @internal Omits `recovery`, which stays in the JSON report only for the scripts that read it. */
+export function gradedRequirements(requirements: readonly RequirementResult[]): readonly RequirementResult[] {
+  return requirements.filter(({ id }) => id !== 'recovery');
+}

@@ -1,10 +1,12 @@
 import { servedNobody, type FleetReport, type RunReport } from './fleet-report.js';
+import { gradedRequirements } from './requirement-result.js';
 
 /**
  * Summarizes a report in a few sentences: whether the orders match their records or why no order was placed, and any
  * other problems.
  */
-export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }: FleetReport): string {
+export function verdict({ runs, interrupted, visitsPlanned, requirements: all = [] }: FleetReport): string {
+  const requirements = gradedRequirements(all);
   const total = (count: (run: RunReport) => number): number => runs.reduce((sum, run) => sum + count(run), 0);
   const placed = total(({ orders }) => orders.placed);
   const unresolved = total(({ orders }) => orders.unresolved);

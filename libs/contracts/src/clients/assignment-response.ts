@@ -1,4 +1,4 @@
-import type { TransportAnswer } from '@toystore/contracts';
+import type { TransportAnswer } from '../transport/http-transport.js';
 
 type Members = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { MemoryTransport, type PeerAnswer } from '@toystore/contracts/testing';
+import { MemoryTransport, type PeerAnswer } from '../testing/index.js';
 import { AssignmentStore } from './assignment-store.js';
 
 const order = { key: 'key-1', name: 'Tux', quantity: 2, deadlineMs: 1_000 };

@@ -1,16 +1,6 @@
-import {
-  callDeadlineMsDefault,
-  type CallOptions,
-  ConnectionFailedError,
-  headerNames,
-  type HttpTransport,
-  orderPath,
-  productPath,
-  publicRoutes,
-  type StoreClient,
-  type TransportCall,
-  UnexpectedAnswerError,
-} from '@toystore/contracts';
+import { headerNames, orderPath, productPath, publicRoutes } from '../routes.js';
+import type { HttpTransport, TransportCall } from '../transport/http-transport.js';
+import { ConnectionFailedError, UnexpectedAnswerError } from '../transport/transport-error.js';
 import {
   type AssignmentResponse,
   integerMember,
@@ -18,10 +8,13 @@ import {
   readAssignmentResponse,
   textMember,
 } from './assignment-response.js';
+import { callDeadlineMsDefault, type CallOptions } from './call-sender.js';
+import type { StoreClient } from './store-client.js';
 
+/** @internal */
 export type ShopperApi = Pick<StoreClient, 'products' | 'product' | 'placeOrder' | 'order'>;
 
-/** Whether HTTP keep-alive works with a store. All connections to that store share this state. */
+/** @internal Whether HTTP keep-alive works with a store. All connections to that store share this state. */
 export interface KeepAlive {
   /** Becomes false when a connection breaks. From then on, each request uses a new connection. */
   isReliable: boolean;
@@ -32,14 +25,14 @@ type Failure = Extract<Awaited<ReturnType<ShopperApi['product']>>, { kind: 'abse
 
 const nameFields = ['name', 'product_name', 'productName', 'product', 'toy'];
 const quantityFields = ['quantity', 'stock', 'qty'];
-const numberFields = ['order_number', 'orderNumber', 'number', 'order_id', 'orderId', 'id'];
+const numberFields = ['order_number', 'transaction_number', 'orderNumber', 'number', 'order_id', 'orderId', 'id'];
 /** HTTP statuses that mean the request itself was unacceptable, not that a toy is unknown or out of stock. */
 const protocolErrors: ReadonlySet<number> = new Set([401, 405, 411, 415]);
 /** Statuses with which a store declines to process a request for now. */
 const busyStatuses: ReadonlySet<number> = new Set([408, 429]);
 
 /**
- * A client for any store that implements the three basic routes: get a product, place an order, get an order. It sends
+ * @internal A client for any store that implements the three basic routes: get a product, place an order, get an order. It sends
  * no query strings, accepts the usual variations of status codes and field types, and assumes nothing that only this
  * project's store guarantees. In particular, an order may have been placed after any 5xx response, including 503.
  */
@@ -47,9 +40,11 @@ export class AssignmentStore implements ShopperApi {
   /** The toy name as sent in each order, by order number. Some stores return the name in a different case. */
   private readonly spellings = new Map<number, string>();
 
+  /** @param form - The assignment's stock-trading form has `/stocks/NAME`, and its orders have a `type`. */
   constructor(
     private readonly transport: HttpTransport,
     private readonly keepAlive: KeepAlive = { isReliable: true },
+    private readonly form: 'toys' | 'stocks' = 'toys',
   ) {}
 
   async products(options: CallOptions = {}): ReturnType<ShopperApi['products']> {
@@ -65,7 +60,8 @@ export class AssignmentStore implements ShopperApi {
   }
 
   async product(name: string, options: CallOptions = {}): ReturnType<ShopperApi['product']> {
-    const request = { method: 'GET', path: productPath(name) } as const;
+    const path = this.form === 'stocks' ? `/stocks/${encodeURIComponent(name)}` : productPath(name);
+    const request = { method: 'GET', path } as const;
     const response = await this.send(request, options);
     if (!response.isSuccess) return readFailure(request, response);
     const quantity = integerMember(response.payload, quantityFields);
@@ -78,7 +74,11 @@ export class AssignmentStore implements ShopperApi {
       method: 'POST',
       path: publicRoutes.orders,
       headers: { 'content-type': 'application/json', [headerNames.idempotencyKey]: order.key },
-      body: JSON.stringify({ name: order.name, quantity: order.quantity }),
+      body: JSON.stringify({
+        name: order.name,
+        quantity: order.quantity,
+        ...(this.form === 'stocks' && { type: 'buy' }),
+      }),
     } as const;
     const response = await this.send(request, order);
     const { status, message: detail } = response;
