@@ -1,23 +1,21 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Deadlines } from './deadlines.js';
 
+afterEach(() => void jest.useRealTimers());
+
 describe('Deadlines', () => {
-  it('runs callbacks in deadline order, never early, and not after they are cancelled', async () => {
+  it('runs callbacks in deadline order, never early, and not after they are cancelled', () => {
+    jest.useFakeTimers();
     const deadlines = new Deadlines();
     const startedAt = performance.now();
     const fired: [string, number][] = [];
     const fire = (name: string) => () => void fired.push([name, performance.now() - startedAt]);
 
-    const all = new Promise<void>((resolve) => {
-      deadlines.after(90, () => {
-        fire('second')();
-        resolve();
-      });
-    });
+    deadlines.after(90, fire('second'));
     deadlines.after(30, fire('first'));
     deadlines.after(30, fire('called off'))();
     deadlines.after(Infinity, fire('never'));
-    await all;
+    jest.advanceTimersByTime(1000);
 
     expect(fired.map(([name]) => name)).toEqual(['first', 'second']);
     expect(fired[0]?.[1]).toBeGreaterThanOrEqual(30);
