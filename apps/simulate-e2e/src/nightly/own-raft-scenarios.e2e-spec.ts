@@ -37,6 +37,8 @@ const afterReply = 'reply.matchIndex) + 1;';
 // prettier-ignore
 const mistakes: [mistake: string, scenario: string, promise: string, ...changes: Change[]][] = [
   ['needs the votes of all nodes', 'majority-elects', 'Majority of Votes', ['2 * count > this.host.peers.length + 1', 'count > this.host.peers.length']],
+  ['never raises nextIndex', 'commands-are-replicated', 'Followers Catch Up', [setNextIndex, `if (!reply.success) ${setNextIndex}`]],
+  ['leaves silent nodes out of the majority', 'commit-needs-a-majority', 'Durable Majority', ['matchIndex: 0 }]', 'matchIndex: 0, heard: this.host.now() }]'], [setNextIndex, `follower.heard = this.host.now(); ${setNextIndex}`], ['this.isMajority(copies)', '2 * copies > 1 + [...this.followers.values()].filter(({ heard }) => this.host.now() - heard < 30_000).length']],
   ['counts replies of old terms', 'old-replies-are-ignored', 'Durable Majority', ["'leader' || reply.term !== this.currentTerm", "'leader'"]],
   ['requires both a later term and a longer log', 'up-to-date-candidate-is-accepted', 'Votes Are Granted', [upToDate, 'request.lastLogIndex >= this.log.length && request.lastLogTerm >= lastTerm']],
   ['resets its timer at any message', 'stale-messages-leave-timer', 'Timer Resets', ['switch (message.type)', 'this.resetElectionTimer(); switch (message.type)']],

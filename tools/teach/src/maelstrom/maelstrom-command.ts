@@ -119,6 +119,9 @@ async function run(executable: string, args: readonly string[], options: Options
     console.log(JSON.stringify({ passed: breach === undefined, schedules, notRun: { faults: untried } }));
   else if (breach === undefined) {
     console.log(`\nEvery history was linearizable.${untriedText(untried, options.faults)}`);
+    console.log(
+      'A pass is not a proof. Random faults rarely expose mistakes that need a certain sequence of elections, such as comparing logs by length, committing an entry of an earlier term, or forgetting a vote. own-raft tests those rules directly.',
+    );
     if (options.logs !== undefined) console.log(`The history and each node's stderr: ${logs}`);
   } else {
     console.log(breachText('Your program', { seed, ...breach }, maelstromGuarantees));

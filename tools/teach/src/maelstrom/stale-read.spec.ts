@@ -26,6 +26,12 @@ describe('a stale read in a Maelstrom history', () => {
       1,
     ],
     ['any completed write, if the read finds no key', [write(1, 0, 1), read(null, 2, 3)], 0, 0],
+    [
+      'the successful repeat of a rejected write',
+      [call({ type: 'write', value: 1 }, { type: 'error', code: 11 }, [0, 1]), write(1, 2, 3), read(null, 4, 5)],
+      1,
+      1,
+    ],
     ['a cas that overlaps the older write', [write(1, 0, 9), cas(1, 2, 1, 2), read(1, 3, 4)], 1, 1],
     ['a read of an unacknowledged write', [write(1, 0, 1), write(2, 2), read(2, 3, 4), read(1, 5, 6)], 1, 2],
   ])(

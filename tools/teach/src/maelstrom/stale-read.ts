@@ -33,7 +33,8 @@ export function explainStaleRead(read: Call, history: readonly Call[]): StaleRea
   if (read.request['type'] !== 'read' || body === undefined) return undefined;
   if (body['type'] === 'error' && body['code'] !== keyMissing) return undefined;
   const calls = history.filter((call) => call !== read && call.request['key'] === read.request['key']);
-  const writeOf = (value: unknown): Call | undefined => calls.find((call) => writtenBy(call) === value);
+  // A write is repeated only until it succeeds.
+  const writeOf = (value: unknown): Call | undefined => calls.findLast((call) => writtenBy(call) === value);
   const endOf = (call: Call): number => call.response?.atMs ?? Infinity;
 
   const stale = shownBy(read);

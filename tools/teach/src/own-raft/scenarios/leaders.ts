@@ -1,4 +1,4 @@
-import type { Group } from './group.js';
+import type { Group, Sent } from './group.js';
 import { heartbeatMs } from './machine.js';
 import {
   appendRequest,
@@ -30,6 +30,35 @@ function expectCaughtUp(group: Group, follower: string, circumstance = ''): void
     reply !== undefined && hasLogOf(group, follower, 'r1'),
     [`${follower} does not get the log of the leader r1${circumstance}`, ...group.progress.explain(pair)].join('\n'),
   );
+}
+
+/** Lets a minute pass in which r1 hears only from r2, and then one in which it hears nothing. It may step down. */
+function expectUncommittedInSilence(group: Group, index: number, reply: Sent): void {
+  const node = group.node('r1');
+  for (const heard of [[reply], []]) {
+    group.note(`For a minute, the messages of r1 are lost, and it hears from ${heard[0]?.from ?? 'no node'}.`);
+    for (let second = 1; second <= 60 && node.role === 'leader'; second++) {
+      if (second % 10 === 0) group.propose('r1');
+      for (const sent of heard) group.deliver(sent);
+      group.tickUntil('r1', 1000, () => node.commitIndex >= index);
+      group.takeAll('r1');
+      group.expect(
+        node.commitIndex < index,
+        `r1 commits entry ${index}, which only r1 and r2 of the ${group.ids.length} nodes have. A silent node still counts`,
+      );
+    }
+  }
+}
+
+/** Allows a few more requests with entries, which the leader may have prepared before the last confirmation. */
+function expectNoResending(group: Group, follower: string): void {
+  for (let exchange = 0; exchange < 10; exchange++) {
+    const request = appendRequest(group, 'r1', follower);
+    if (request.message.entries.length === 0) return;
+    const reply = group.request(request);
+    if (reply !== undefined) group.deliver(reply);
+  }
+  group.fail(`r1 keeps sending entries that ${follower} has confirmed, so it does not raise nextIndex past them`);
 }
 
 /**
@@ -85,6 +114,7 @@ export const leaders: readonly Scenario[] = [
         for (let command = 0; command < count; command++) group.propose('r1');
         for (const follower of ['r2', 'r3']) expectCaughtUp(group, follower);
       }
+      expectNoResending(group, 'r2');
     },
   },
   {
@@ -100,6 +130,7 @@ export const leaders: readonly Scenario[] = [
         const reply = confirmation(group, 'r1', 'r2');
         for (const _copy of [1, 2]) group.deliver(reply);
         expectUncommitted(group, index, 'r1 and r2');
+        expectUncommittedInSilence(group, index, reply);
       }
     },
   },
