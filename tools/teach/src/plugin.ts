@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { rulesCommand } from './lessons/rules-command.js';
 import { maelstromGuarantees } from './maelstrom/guarantees.js';
 import { ownRaftGuarantees } from './own-raft/guarantees.js';
+import { ownStoreGuarantees } from './own-store/guarantees.js';
 import { playCommand } from './player/play-command.js';
 
 export { watch } from './player/watch.js';
@@ -30,5 +31,15 @@ export const campaigns: readonly Campaign[] = [
     guarantees: maelstromGuarantees,
     mutants: [],
     command: async (command) => (await import('./maelstrom/maelstrom-command.js')).define(command),
+  },
+  {
+    name: 'own-store',
+    description: 'Your own toy store in any language, checked through its public API.',
+    world: 'live',
+    faults: 'pauses of the catalog, and crashes of each replica and of all three',
+    shoppers: 'directed requests, and the five shoppers of `npm run client`',
+    guarantees: ownStoreGuarantees,
+    mutants: [],
+    command: async (command) => (await import('./own-store/own-store-command.js')).define(command),
   },
 ];

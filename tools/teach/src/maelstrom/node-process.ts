@@ -1,6 +1,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import type { VirtualClock } from '@quorumkit/raft/internal/testing';
+import { sendSignal } from '../grading/send-signal.js';
 import { Inbox } from './inbox.js';
 import { packetOf, parsePacket, type Packet } from './packet.js';
 import type { Fail } from './guarantees.js';
@@ -184,11 +185,6 @@ export class NodeProcess {
   }
 
   private signal(signal: NodeJS.Signals): void {
-    try {
-      if (this.pid !== undefined) process.kill(-this.pid, signal);
-    } catch (error) {
-      // The process group has already ended. macOS reports EPERM for a group that contains only zombies.
-      if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-    }
+    if (this.pid !== undefined) sendSignal(-this.pid, signal);
   }
 }

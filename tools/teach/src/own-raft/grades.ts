@@ -1,3 +1,4 @@
+import { junitReport } from '../grading/junit.js';
 import { notRunText, type NotRun } from './not-run.js';
 import type { ScenarioVerdict } from './run-scenarios.js';
 import type { StageVerdict } from './run-stage.js';
@@ -41,29 +42,8 @@ export function scoreOf(grades: readonly Grade[]): { readonly passed: number; re
 }
 
 export function junitXml(grades: readonly Grade[], notRun: NotRun): string {
-  const { passed, total } = scoreOf(grades);
   const skipped = (['scenarios', 'stages'] as const).flatMap((suite) =>
-    notRun[suite].map((name) => `${caseHead(suite, name)}><skipped message="Not selected"/></testcase>`),
+    notRun[suite].map((name) => ({ suite, name, skipped: 'Not selected' })),
   );
-  const counts = `name="own-raft" tests="${total + skipped.length}" failures="${total - passed}" errors="0" skipped="${skipped.length}"`;
-  const cases = grades.map(({ suite, name, failure }) => {
-    const head = caseHead(suite, name);
-    if (failure === undefined) return `${head}/>`;
-    return `${head}><failure message="${escaped(failure.promise)}">${escaped(failure.text)}</failure></testcase>`;
-  });
-  const missing = notRunText(notRun);
-  const body = [...cases, ...skipped, ...(missing === undefined ? [] : [`    <system-out>${missing}</system-out>`])];
-  const lines = [`<testsuites ${counts}>`, `  <testsuite ${counts}>`, ...body, '  </testsuite>', '</testsuites>'];
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${lines.join('\n')}\n`;
-}
-
-function caseHead(suite: Grade['suite'], name: string): string {
-  return `    <testcase classname="own-raft.${suite}" name="${escaped(name)}"`;
-}
-
-/** Escapes text for XML. A student's output may contain control characters, most of which XML cannot represent. */
-function escaped(text: string): string {
-  return text
-    .replaceAll(/(?!\n)[\p{Cc}\p{Cs}\ufffe\uffff]/gu, ' ')
-    .replaceAll(/[<>&"]/g, (character) => `&#${character.charCodeAt(0)};`);
+  return junitReport('own-raft', [...grades, ...skipped], notRunText(notRun));
 }

@@ -1,5 +1,4 @@
-import { statSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { statSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { positiveNumber, seedNumber, wholeNumberFrom } from '@toystore/simulate/command-line/numbers';
 import { UsageError } from '@toystore/simulate/command-line/usage-error';
@@ -9,6 +8,8 @@ import {
   withRecordingOptions,
   type RecordingOptions,
 } from '@toystore/simulate/recording/recording-options';
+import { writeReport } from '../grading/junit.js';
+import { typedPath } from '../grading/typed-path.js';
 import { mostSpecific, type Place } from './findings.js';
 import { gradesOf, junitXml, scoreOf } from './grades.js';
 import { ownRaftHelp } from './help.js';
@@ -99,15 +100,10 @@ async function run(typed: string, options: Options): Promise<void> {
     if (missing !== undefined) console.log(missing);
     console.log(finding === undefined ? passedText(notRun) : findingText(finding, explained, again));
   }
-  if (options.junit !== undefined) writeReport(typedPath(options.junit), junitXml(grades, notRun));
+  if (options.junit !== undefined) writeReport(options.junit, junitXml(grades, notRun));
   if (!wantsRecording(options)) return;
   if (explained?.recording === undefined) console.error('There is no recording: it was lost with the process.');
   else await deliverRecording({ ...explained.recording, command: again }, options);
-}
-
-/** Resolves a path against the folder in which the user ran npm, because npm runs scripts in the repository root. */
-function typedPath(typed: string): string {
-  return resolve(process.env['INIT_CWD'] ?? '', typed);
 }
 
 function choose({ stage, scenario }: Options): Selection {
@@ -120,16 +116,6 @@ function choose({ stage, scenario }: Options): Selection {
   throw new UsageError(
     `There is no scenario ${JSON.stringify(scenario)}. Nothing was run. The scenarios are: ${names}.`,
   );
-}
-
-function writeReport(file: string, text: string): void {
-  try {
-    writeFileSync(file, text);
-  } catch (error) {
-    throw new UsageError(
-      `The tests ran, but the report was not written (${String(error)}). Give --junit another file.`,
-    );
-  }
 }
 
 async function runStages(sandbox: Sandbox, chosen: readonly Stage[], options: Options): Promise<StageVerdict[]> {

@@ -1,0 +1,164 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { freePort } from '@quorumkit/leader/testing';
+import { inWorkspace } from '@toystore/simulate/workspace';
+import type { CheckResult } from '@toystore/teach/own-store/checker';
+import { isListening, processesWith } from '@toystore/teach/own-store/process-table';
+
+jest.setTimeout(900_000);
+
+let folder: string;
+let ports: number[];
+const at = (path: string) => join(folder, path);
+const processes = () => processesWith(`TMPDIR=${at('tmp')}`);
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'own-store-spec-'));
+  ports = await Promise.all(Array.from({ length: 6 }, freePort));
+  for (const name of ['store', 'tmp']) mkdirSync(at(name));
+  copyFileSync(inWorkspace('apps/simulate-e2e/src/nightly/student-store.py'), at('store/store.py'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function studentStore(options = '', wrap = (command: string) => command) {
+  const [frontend, catalog, ...replicas] = [0, 1, 2, 3, 4].map((role) =>
+    wrap(`python3 store.py ${role} ${ports} ${options}`),
+  );
+  return { items: ['ball', 'drum', 'kite', 'robot', 'train'], frontend, catalog, replicas };
+}
+
+function ourStore() {
+  const members = [1, 2, 3].map((id) => `order-${id}=http://127.0.0.1:${ports[id + 1]};${id}`);
+  const peers = `MEMBERS='${members}' CATALOG_URL=http://127.0.0.1:${ports[1]}`;
+  const toys = inWorkspace('data/toys.csv');
+  const command = (app: string, id: string, role: number, settings: string) =>
+    `CLUSTER_SECRET=${'s'.repeat(40)} HOST=127.0.0.1 PORT=${ports[role]} NODE_ID=${id} DATA_DIR=${id} ${settings} node '${inWorkspace(`apps/${app}/bundle/main.js`)}'`;
+  return {
+    items: readFileSync(toys, 'utf8').match(/(?<=\n)[^,]+/g),
+    frontend: command('frontend', 'frontend-1', 0, `${peers} INTERNAL_PORT=${ports[5]}`),
+    catalog: command('catalog', 'catalog', 1, `TOYS_CSV='${toys}'`),
+    replicas: [1, 2, 3].map((id) => command('order', `order-${id}`, id + 1, peers)),
+  };
+}
+
+function start(store: object, ...flags: string[]) {
+  writeFileSync(at('store/store.json'), JSON.stringify({ url: `http://127.0.0.1:${ports[0]}`, ...store }));
+  const args = [inWorkspace('tools/simulate/dist/main.js'), 'own-store', at('store/store.json'), ...flags];
+  return spawn(process.execPath, args, { env: { PATH: process.env['PATH'], TMPDIR: at('tmp') } });
+}
+
+async function run(store: object, ...flags: string[]) {
+  const child = start(store, ...flags);
+  const [stdout, stderr] = await Promise.all([child.stdout.toArray(), child.stderr.toArray(), once(child, 'close')]);
+  await untilNoProcess();
+  expect(readdirSync(at('store'))).toEqual(['store.json', 'store.py']);
+  expect(readdirSync(at('tmp')).filter((name) => name.startsWith('own-store'))).toEqual([]);
+  return { exitCode: child.exitCode, stdout: stdout.join(''), stderr: stderr.join('') };
+}
+
+async function untilNoProcess() {
+  for (let waits = 0; waits < 300 && processes().length > 0; waits++) await sleep(100);
+  expect(processes()).toEqual([]);
+}
+
+async function grade(store: object, ...flags: string[]) {
+  const { exitCode, stdout } = await run(store, '--json', ...flags);
+  const report = JSON.parse(stdout) as { checks: CheckResult[]; score: object };
+  return { exitCode, ...report, others: report.checks.filter(({ result }) => result !== 'passed') };
+}
+
+describe('own-store', () => {
+  it("passes this project's store in every check, and measures its cache", async () => {
+    const report = await grade(ourStore());
+
+    expect(report).toMatchObject({ exitCode: 0, others: [], score: { passed: 14, total: 14 } });
+    expect(report.checks.find(({ name }) => name === 'lru-eviction')?.detail).toContain('the 7 items');
+  });
+
+  it('passes a correct small store in every check on a busy machine', async () => {
+    const spin = 'while (performance.now() < 900_000);';
+    const busy = Array.from({ length: availableParallelism() }, () => spawn(process.execPath, ['-e', spin]));
+
+    const report = await grade(studentStore()).finally(() => busy.forEach((child) => child.kill()));
+
+    expect(report).toMatchObject({ exitCode: 0, others: [], score: { passed: 14, total: 14 } });
+    expect(report.checks.filter(({ evidence }) => evidence.length === 0)).toEqual([]);
+  });
+
+  it('does not check restocks in the stock-trading form, nor eviction if all items fit', async () => {
+    const others = ['restocking', 'lru-eviction', 'restock-invalidation'].map((name) => ({
+      name,
+      result: 'not-checked',
+    }));
+
+    expect(await grade(studentStore('stocks large-cache'))).toMatchObject({ exitCode: 0, others });
+  });
+
+  it.each([
+    ['no-lookup', 'api', 'order 2 was not found'],
+    ['wrong-error', 'errors', 'unknown item was not rejected'],
+    ['no-lock', 'overselling', 'had a stock of'],
+    ['no-restock', 'restocking', 'could not be ordered again'],
+    ['no-cache', 'cache', 'No repeated read'],
+    ['fifo', 'lru-eviction', 'holds 4 items, but evicted'],
+    ['lfu', 'lru-eviction', 'but evicted'],
+    ['quiet-sale', 'sale-invalidation', 'stock of 100 after the sale of 1'],
+    ['late-fill', 'concurrent-invalidation', 'after the sale of'],
+    ['quiet-restock', 'restock-invalidation', 'still showed 0'],
+    ['no-failover', 'failover', 'Replica 2 was killed'],
+    ['no-replication', 'replication', 'was not found'],
+    ['no-catch-up', 'catch-up', 'was not found'],
+    ['no-disk', 'restart', 'Two orders received the number'],
+    ['ten-orders', 'load', 'valid-responses'],
+  ])('finds the bug %s with the check %s', async (bug, name, detail) => {
+    expect(await grade(studentStore(bug), '--check', name, '--timeout', '8')).toMatchObject({
+      exitCode: 1,
+      others: [{ name, result: 'failed', detail: expect.stringContaining(detail) }],
+    });
+  });
+
+  it('shows the output of a service that does not start, as text, and skips the other checks', async () => {
+    const store = { ...studentStore(), catalog: String.raw`printf '\033[2J<no module>'; exit 3` };
+
+    const { exitCode, stdout } = await run(store, '--junit', at('report.xml'));
+
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain('The catalog ended with exit code 3. It printed:\n   [2J<no module>');
+    expect(readFileSync(at('report.xml'), 'utf8')).toMatch(
+      /tests="14" failures="1" errors="0" skipped="13".*&#60;no module/s,
+    );
+  });
+
+  it('does not start if another program listens at the URL', async () => {
+    const handle = jest.fn();
+    const server = createServer(handle).listen(ports[0], '127.0.0.1');
+    await once(server, 'listening');
+
+    const result = await run(studentStore()).finally(() => server.close());
+
+    expect(result).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('already listens') });
+    expect(handle).not.toHaveBeenCalled();
+  });
+
+  it.each(['SIGINT', 'SIGKILL'] as const)(
+    'leaves no process after %s, even outside its process group',
+    async (signal) => {
+      const checker = start(
+        studentStore('no-cache', (command) => `setsid ${command} &`),
+        '--check',
+        'cache',
+      );
+      while (processes().filter(isListening).length < 5 && checker.exitCode === null) await sleep(100);
+
+      expect(checker.kill(signal)).toBe(true);
+
+      await untilNoProcess();
+    },
+  );
+});

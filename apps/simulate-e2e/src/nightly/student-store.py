@@ -1,0 +1,160 @@
+"""A solution of the assignment, with optional bugs. Usage: student-store.py ROLE PORTS [OPTION...]
+
+ROLE is a position in the comma-separated PORTS: 0 is the frontend, 1 the catalog, and 2 to 4 are the replicas.
+"""
+
+import json
+import os
+import sys
+import threading
+import time
+from collections import Counter
+from contextlib import nullcontext
+from http.client import HTTPConnection, HTTPException
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+ROLE, PORTS, OPTIONS = int(sys.argv[1]), json.loads(f"[{sys.argv[2]}]"), sys.argv[3:]
+FRONTEND, CATALOG, REPLICAS = 0, 1, [2, 3, 4]
+TRADES = "stocks" in OPTIONS
+lock = threading.Lock()
+
+
+def call(role, method, *args):
+    """Calls a method of another process. Returns None if that process is down."""
+    try:
+        connection = HTTPConnection("127.0.0.1", PORTS[role])
+        connection.request("PUT", f"/{method}", json.dumps(args))
+        return json.load(connection.getresponse())
+    except (OSError, HTTPException, ValueError):
+        return None
+
+
+def error(code):
+    return {"error": {"code": code, "message": "<rejected>"}}
+
+
+class Catalog:
+    def __init__(self):
+        self.stock = dict.fromkeys(["ball", "drum", "kite", "robot", "train"], 100)
+        if not TRADES and "no-restock" not in OPTIONS:
+            threading.Thread(target=self.restock, daemon=True).start()
+
+    def restock(self):
+        while True:
+            time.sleep(10)
+            for name in [name for name, stock in self.stock.items() if stock == 0]:
+                self.stock[name] = 100
+                if "quiet-restock" not in OPTIONS:
+                    call(FRONTEND, "invalidate", name)
+
+    def read(self, name):
+        if name not in self.stock:
+            return error(500 if "wrong-error" in OPTIONS else 404)
+        return {"data": {"name": name, "price": 5, "quantity": self.stock[name]}}
+
+    def sell(self, name, quantity):
+        with nullcontext() if "no-lock" in OPTIONS else lock:
+            if quantity > self.stock.get(name, 0):
+                return False
+            time.sleep(0.01)
+            self.stock[name] -= quantity
+        if "quiet-sale" not in OPTIONS:
+            call(FRONTEND, "invalidate", name)
+        return True
+
+
+class Replica:
+    def __init__(self):
+        self.file, self.orders = f"replica-{ROLE}.jsonl", {}
+        self.peers = [peer for peer in REPLICAS if peer != ROLE]
+        if os.path.exists(self.file) and "no-disk" not in OPTIONS:
+            with open(self.file) as lines:
+                self.orders = {order["number"]: order for order in map(json.loads, lines)}
+        for peer in [] if "no-catch-up" in OPTIONS else self.peers:
+            for order in call(peer, "everything") or []:
+                self.save(order)
+
+    def everything(self):
+        return list(self.orders.values())
+
+    def save(self, order):
+        with open(self.file, "a") as lines:
+            print(json.dumps(order), file=lines)
+        self.orders[order["number"]] = order
+
+    def find(self, number):
+        return {"data": self.orders[number]} if number in self.orders and "no-lookup" not in OPTIONS else error(404)
+
+    def place(self, name, quantity):
+        if ("ten-orders" in OPTIONS and len(self.orders) >= 10) or not call(CATALOG, "sell", name, quantity):
+            return error(409)
+        with lock:
+            order = {"number": max(self.orders, default=0) + 1, "name": name, "quantity": quantity}
+            self.save(order)
+            for peer in [] if "no-replication" in OPTIONS else self.peers:
+                call(peer, "save", order)
+        return {"data": {"transaction_number" if TRADES else "order_number": order["number"]}}
+
+
+class Frontend:
+    def __init__(self):
+        self.cache, self.versions, self.reads, self.leader = {}, Counter(), Counter(), REPLICAS[1]
+        self.capacity = 0 if "no-cache" in OPTIONS else 99 if "large-cache" in OPTIONS else 4
+
+    def invalidate(self, name):
+        with lock:
+            self.versions[name] += 1
+            self.cache.pop(name, None)
+
+    def read(self, name):
+        with lock:
+            self.reads[name] += 1
+            version = self.versions[name]
+            if name in self.cache:
+                if "fifo" not in OPTIONS:
+                    self.cache[name] = self.cache.pop(name)
+                return self.cache[name]
+        response = call(CATALOG, "read", name) or error(503)
+        time.sleep(0.1 if "late-fill" in OPTIONS else 0)
+        with lock:
+            if "data" in response and self.capacity and (version == self.versions[name] or "late-fill" in OPTIONS):
+                if len(self.cache) == self.capacity and name not in self.cache:
+                    del self.cache[min(self.cache, key=self.reads.get) if "lfu" in OPTIONS else next(iter(self.cache))]
+                self.cache[name] = response
+        return response
+
+    def forward(self, method, *args):
+        """The leader stays until it fails."""
+        for replica in [self.leader] + ([] if "no-failover" in OPTIONS else REPLICAS):
+            if response := call(replica, method, *args):
+                self.leader = replica
+                return response
+        return error(503)
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        route, _, key = self.path[1:].partition("/")
+        if route == "orders":
+            return self.respond(service.forward("find", int(key)))
+        self.respond(service.read(key) if route == ("stocks" if TRADES else "products") else error(404))
+
+    def do_POST(self):
+        order = self.body()
+        is_valid = order.get("type") == ("buy" if TRADES else None)
+        self.respond(service.forward("place", order["name"], order["quantity"]) if is_valid else error(400))
+
+    def do_PUT(self):
+        self.respond(getattr(service, self.path[1:])(*self.body()))
+
+    def body(self):
+        return json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+
+    def respond(self, value):
+        self.send_response(value.get("error", {}).get("code", 200) if isinstance(value, dict) else 200)
+        self.end_headers()
+        self.wfile.write(json.dumps(value).encode())
+
+
+service = {FRONTEND: Frontend, CATALOG: Catalog}.get(ROLE, Replica)()
+ThreadingHTTPServer(("127.0.0.1", PORTS[ROLE]), Handler).serve_forever()

@@ -1,0 +1,126 @@
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { urlToHttpOptions } from 'node:url';
+import { UsageError } from '@toystore/simulate/command-line/usage-error';
+import { cache, lruEviction } from './cache-checks.js';
+import { ownStoreGuarantees, type CheckName } from './guarantees.js';
+import { concurrentInvalidation, restockInvalidation, saleInvalidation } from './invalidation-checks.js';
+import { load } from './load-check.js';
+import { api, catchUp, failover, replication, restart } from './order-checks.js';
+import { errors, overselling, restocking } from './stock-checks.js';
+import type { StoreFile } from './store-file.js';
+import { Failed, NotChecked, Trial } from './trial.js';
+
+export interface CheckResult {
+  readonly name: CheckName;
+  readonly rule: string;
+  readonly result: 'passed' | 'failed' | 'not-checked';
+  readonly detail: string;
+  /** The last requests and faults, followed by the output of any service that has crashed. */
+  readonly evidence: readonly string[];
+}
+
+/** Each check, with those that it relies on, so that a missing part fails only the check that names it. */
+const checks: Record<CheckName, readonly [run: (trial: Trial) => Promise<string>, ...needs: CheckName[]]> = {
+  api: [api],
+  errors: [errors],
+  overselling: [overselling],
+  restocking: [restocking],
+  cache: [cache],
+  'lru-eviction': [lruEviction, 'cache'],
+  'sale-invalidation': [saleInvalidation, 'cache'],
+  'concurrent-invalidation': [concurrentInvalidation, 'sale-invalidation'],
+  'restock-invalidation': [restockInvalidation, 'restocking', 'sale-invalidation'],
+  failover: [failover],
+  replication: [replication, 'api', 'failover'],
+  'catch-up': [catchUp, 'replication'],
+  restart: [restart, 'api'],
+  load: [load, 'api'],
+};
+
+const evidenceLinesMax = 60;
+
+/** Runs checks in sequence, each on a new store. */
+export class Checker {
+  readonly results: CheckResult[] = [];
+  private hasOpened = false;
+
+  constructor(
+    private readonly file: StoreFile,
+    private readonly timeoutMs: number,
+  ) {}
+
+  async check(name: CheckName): Promise<CheckResult> {
+    const [run, ...needs] = checks[name];
+    const obstacle = this.results.find(
+      (other) => other.result !== 'passed' && (!this.hasOpened || needs.includes(other.name)),
+    );
+    const outcome = obstacle
+      ? ({ result: 'not-checked', detail: `It needs ${obstacle.name}, which has not passed.`, evidence: [] } as const)
+      : await this.onNewStore(run);
+    const result = { name, rule: ownStoreGuarantees[name], ...outcome };
+    this.results.push(result);
+    return result;
+  }
+
+  /** Makes sure that no order goes to a store that the checker has not started. A killed frontend needs a moment. */
+  async expectFreeUrl(): Promise<void> {
+    const endAt = performance.now() + (this.hasOpened ? 5000 : 0);
+    while (await acceptsConnections(this.file.url)) {
+      if (performance.now() >= endAt)
+        throw new UsageError(
+          `A program that own-store does not control already listens at ${this.file.url}. Nothing was sent to it. Stop it, and let the commands in the file start the store.`,
+        );
+      await sleep(100);
+    }
+  }
+
+  private async onNewStore(run: (trial: Trial) => Promise<string>): Promise<Omit<CheckResult, 'name' | 'rule'>> {
+    await this.expectFreeUrl();
+    const trial = new Trial(this.file, this.timeoutMs);
+    const close = (): void => trial.close();
+    process.once('exit', close);
+    try {
+      await trial.open().catch((error: unknown) => {
+        throw this.hasOpened && error instanceof Failed
+          ? new NotChecked(`The store did not start again: ${error.message}`)
+          : error;
+      });
+      this.hasOpened = true;
+      return { result: 'passed', detail: await run(trial), evidence: this.evidenceOf(trial) };
+    } catch (error) {
+      if (!(error instanceof Failed || error instanceof NotChecked)) throw error;
+      return {
+        result: error instanceof Failed ? 'failed' : 'not-checked',
+        detail: error.message,
+        evidence: this.evidenceOf(trial),
+      };
+    } finally {
+      process.off('exit', close);
+      close();
+    }
+  }
+
+  private evidenceOf({ events, services }: Trial): string[] {
+    const outputs = services
+      .filter(({ crash, output }) => crash !== undefined || (!this.hasOpened && output !== ''))
+      .flatMap(({ name, crash, output }) =>
+        `${crash ? `${crash}. It` : name} printed:\n${output.trimEnd()}`.split('\n'),
+      );
+    const lines: string[] = [];
+    let repeats = 1;
+    for (const [at, event] of events.entries()) {
+      repeats = event === events[at - 1] ? repeats + 1 : 1;
+      if (event !== events[at + 1]) lines.push(repeats === 1 ? event : `${event} (${repeats} times)`);
+    }
+    return [...lines.slice(-evidenceLinesMax), ...outputs];
+  }
+}
+
+function acceptsConnections(url: string): Promise<boolean> {
+  const { hostname, port } = urlToHttpOptions(new URL(url));
+  const socket = connect({ host: String(hostname), port: Number(port ?? 80), timeout: 2000 });
+  return new Promise<boolean>((resolve) => {
+    for (const event of ['connect', 'error', 'timeout']) socket.on(event, () => resolve(event === 'connect'));
+  }).finally(() => socket.destroy());
+}

@@ -1,0 +1,87 @@
+import { constants } from 'node:os';
+import { Option, type Command } from 'commander';
+import { wholeNumberFrom } from '@toystore/simulate/command-line/numbers';
+import { UsageError } from '@toystore/simulate/command-line/usage-error';
+import { junitReport, writeReport, type TestCase } from '../grading/junit.js';
+import { typedPath } from '../grading/typed-path.js';
+import { Checker, type CheckResult } from './checker.js';
+import { ownStoreGuarantees, type CheckName } from './guarantees.js';
+import { readStoreFile } from './store-file.js';
+
+interface Options {
+  readonly check?: CheckName;
+  readonly timeout: number;
+  readonly json?: true;
+  readonly junit?: string;
+}
+
+const names = Object.keys(ownStoreGuarantees) as CheckName[];
+const labels = { passed: 'passed', failed: 'FAILED', 'not-checked': 'not checked' };
+
+const help = `
+Checks:
+${names.map((name) => `  ${name.padEnd(25)}${ownStoreGuarantees[name]}`).join('\n')}
+
+Exit codes:
+  0  No check failed.
+  1  A check failed, or the store did not start.
+  2  The command line or the file is invalid, or another program listens at the URL.`;
+
+export function define(command: Command): void {
+  command
+    .argument('<file>', "a JSON file with the store's URL, items and commands (docs/teaching/grading.md)")
+    .addOption(new Option('--check <name>', 'run only this check').choices(names))
+    .option(
+      '--timeout <seconds>',
+      'how long the store may take to start, respond or recover',
+      wholeNumberFrom(1, 3600),
+      30,
+    )
+    .option('--json', 'print the results as one line of JSON, and the progress on stderr')
+    .option('--junit <file>', 'also write the results as JUnit XML')
+    .addHelpText('after', help)
+    .action(run);
+}
+
+async function run(typed: string, options: Options): Promise<void> {
+  if (process.platform === 'win32')
+    throw new UsageError('own-store pauses and kills process groups, which Windows lacks. Nothing was run. Use WSL.');
+  const checker = new Checker(readStoreFile(typedPath(typed)), options.timeout * 1000);
+  await checker.expectFreeUrl();
+  // Unlike a signal's default action, an exit closes the running store.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
+  const progress = options.json ? process.stderr : process.stdout;
+  for (const name of options.check ? [options.check] : names) {
+    progress.write(name.padEnd(25));
+    const { result, detail } = await checker.check(name);
+    progress.write(printable(`${labels[result].padEnd(13)}${detail}\n`));
+  }
+
+  const checks = checker.results;
+  const failed = checks.filter(({ result }) => result === 'failed');
+  const score = { passed: checks.filter(({ result }) => result === 'passed').length, total: checks.length };
+  process.exitCode = failed.length === 0 ? 0 : 1;
+  if (options.json) console.log(JSON.stringify({ passed: failed.length === 0, score, checks }));
+  else {
+    for (const check of failed) console.log(printable(`\nYour store failed ${check.name}: ${explanationOf(check)}`));
+    const undecided = score.total - score.passed - failed.length;
+    console.log(`\nScore: ${score.passed} of ${score.total} (${failed.length} failed, ${undecided} not checked)`);
+  }
+  if (options.junit !== undefined) writeReport(options.junit, junitReport('own-store', checks.map(testCaseOf)));
+}
+
+function explanationOf({ detail, rule, evidence }: CheckResult): string {
+  return [detail, `The rule: ${rule}`, ...evidence.map((line) => `  ${line}`)].join('\n');
+}
+
+function testCaseOf(check: CheckResult): TestCase {
+  const { name, result, detail } = check;
+  const failure = result === 'failed' ? { promise: detail, text: explanationOf(check) } : undefined;
+  return { suite: 'checks', name, failure, skipped: result === 'not-checked' ? detail : undefined };
+}
+
+/** A store's responses and output must not control the terminal. */
+function printable(text: string): string {
+  return text.replaceAll(/(?!\n)\p{Cc}/gu, ' ');
+}

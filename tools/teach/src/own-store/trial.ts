@@ -1,0 +1,150 @@
+import { randomUUID } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AssignmentStore, UnexpectedAnswerError, type ShopperApi } from '@toystore/contracts';
+import { copyFolder } from './copy-folder.js';
+import { LoggedTransport } from './logged-transport.js';
+import { Service } from './service.js';
+import type { StoreFile } from './store-file.js';
+
+/** The store has broken the rule of the running check. */
+export class Failed extends Error {}
+/** The running check cannot decide. */
+export class NotChecked extends Error {}
+
+/** An acknowledged order of one item. */
+export interface Order {
+  readonly number: number;
+  readonly name: string;
+}
+
+/** The result of a request, or undefined if it had no usable response. */
+type Result<Method extends keyof ShopperApi> = Promise<Awaited<ReturnType<ShopperApi[Method]>> | undefined>;
+
+const eventsMax = 500;
+
+/** One check's store: its folder, its processes and the requests to it. */
+export class Trial {
+  /** The latest requests and faults. */
+  readonly events: string[] = [];
+  readonly catalog: Service;
+  readonly replicas: readonly Service[];
+  readonly services: readonly Service[];
+  api: NonNullable<StoreFile['api']> = 'toys';
+  private readonly frontend: Service;
+  private readonly folder = mkdtempSync(join(tmpdir(), 'own-store-'));
+  private ordersSent = 0;
+
+  constructor(
+    readonly file: StoreFile,
+    readonly timeoutMs: number,
+  ) {
+    this.catalog = new Service('The catalog', file.catalog, this.folder);
+    this.replicas = file.replicas.map((command, at) => new Service(`Replica ${at + 1}`, command, this.folder));
+    this.frontend = new Service('The frontend', file.frontend, this.folder);
+    this.services = [this.catalog, ...this.replicas, this.frontend];
+  }
+
+  /** Starts the store, and waits until it serves reads and orders. The frontend is last, as it looks for a leader. */
+  async open(): Promise<void> {
+    const { folder, api, items } = this.file;
+    copyFolder(folder, this.folder);
+    for (const services of [[this.catalog], this.replicas, [this.frontend]]) await this.start(...services);
+    await this.until(`${items[0]} could not be read`, async () => {
+      for (const candidate of api ? [api] : (['toys', 'stocks'] as const)) {
+        this.api = candidate;
+        if ((await this.read(items[0]))?.kind === 'product') return true;
+      }
+      return false;
+    });
+    await this.placeOrder();
+    this.events.length = 0;
+  }
+
+  close(): void {
+    for (const service of this.services) service.kill();
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  async start(...services: readonly Service[]): Promise<void> {
+    await Promise.all(services.map((service) => service.start(this.timeoutMs)));
+    for (const { name, crash } of services) {
+      if (crash) throw new Failed(`${crash} when it was started.`);
+      this.log(`${name} is started.`);
+    }
+  }
+
+  kill(service: Service): void {
+    service.kill();
+    this.log(`${service.name} is killed.`);
+  }
+
+  log(event: string): void {
+    if (this.events.push(event) > eventsMax) this.events.shift();
+  }
+
+  read(name: string): Result<'product'> {
+    return this.call((store) => store.product(name, { deadlineMs: this.timeoutMs }));
+  }
+
+  buy(name: string, quantity: number): Result<'placeOrder'> {
+    return this.call((store) => store.placeOrder({ name, quantity, key: randomUUID(), deadlineMs: this.timeoutMs }));
+  }
+
+  lookUp(number: number): Result<'order'> {
+    return this.call((store) => store.order(number, { deadlineMs: this.timeoutMs }));
+  }
+
+  async stockOf(name: string): Promise<number> {
+    const { quantity } = await this.until(`${name} could not be read`, async () => {
+      const result = await this.read(name);
+      return result?.kind === 'product' && result.product;
+    });
+    return quantity;
+  }
+
+  /** Finds the first item with at least that stock. */
+  async stocked(minimum: number): Promise<{ name: string; stock: number }> {
+    for (const name of this.file.items) {
+      const stock = await this.stockOf(name);
+      if (stock >= minimum) return { name, stock };
+    }
+    throw new NotChecked(`No item has a stock of ${minimum} or more.`);
+  }
+
+  /** Orders the items in turn until an order succeeds. It begins with the last, because the checks use the first. */
+  placeOrder(failure = 'No order succeeded'): Promise<Order> {
+    const { items } = this.file;
+    return this.until(failure, async () => {
+      const name = items.at(-1 - (this.ordersSent++ % items.length)) as string;
+      const result = await this.buy(name, 1);
+      return result?.kind === 'placed' && { name, number: result.orderNumber };
+    });
+  }
+
+  /** Repeats an attempt until it returns a result, and fails the check after the time limit. */
+  async until<T>(failure: string, attempt: () => Promise<T | false>, limitMs = this.timeoutMs): Promise<T> {
+    const endAt = performance.now() + limitMs;
+    for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, 1000)) {
+      // A request that hangs may use up the time, so the last attempt begins after the limit.
+      const isLast = performance.now() > endAt;
+      const result = await attempt();
+      if (result !== false) return result;
+      if (isLast) throw new Failed(`${failure} within ${limitMs / 1000} s.`);
+      await sleep(pauseMs);
+    }
+  }
+
+  private async call<T>(send: (store: ShopperApi) => Promise<T>): Promise<T | undefined> {
+    const transport = new LoggedTransport(this.file.url, (line) => this.log(line));
+    try {
+      return await send(new AssignmentStore(transport, undefined, this.api));
+    } catch (error) {
+      // The transport has logged its own errors.
+      if (error instanceof UnexpectedAnswerError) this.log(error.message);
+      return undefined;
+    }
+  }
+}
