@@ -113,7 +113,7 @@ describe('own-store', () => {
     ['quiet-restock', 'restock-invalidation', 'still showed 0'],
     ['no-failover', 'failover', 'Replica 2 was killed'],
     ['no-replication', 'replication', 'was not found'],
-    ['no-catch-up', 'catch-up', 'was not found'],
+    ['no-catch-up', 'catch-up', 'Two orders received the number'],
     ['no-disk', 'restart', 'Two orders received the number'],
     ['ten-orders', 'load', 'valid-responses'],
   ])('finds the bug %s with the check %s', async (bug, name, detail) => {

@@ -32,9 +32,11 @@ const protocolErrors: ReadonlySet<number> = new Set([401, 405, 411, 415]);
 const busyStatuses: ReadonlySet<number> = new Set([408, 429]);
 
 /**
- * @internal A client for any store that implements the three basic routes: get a product, place an order, get an order. It sends
+ * A client for any store that implements the three basic routes: get a product, place an order, get an order. It sends
  * no query strings, accepts the usual variations of status codes and field types, and assumes nothing that only this
  * project's store guarantees. In particular, an order may have been placed after any 5xx response, including 503.
+ *
+ * @internal
  */
 export class AssignmentStore implements ShopperApi {
   /** The toy name as sent in each order, by order number. Some stores return the name in a different case. */

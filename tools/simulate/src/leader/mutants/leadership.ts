@@ -222,7 +222,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     rule: 'A member that declined leadership is offered it again with increasing delays.',
     breaks: 'Liveness',
     where: 'group/runtime/leadership-transfer',
-    edits: [['group/runtime/leadership-transfer.ts', '(this.replica, successor, reason)', '(this.replica, successor)']],
+    edits: [['group/runtime/leadership-transfer.ts', ': reason, reason)', ': reason)']],
   },
   {
     name: 'late-timeout-believed',

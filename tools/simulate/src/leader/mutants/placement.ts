@@ -38,7 +38,7 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     description: 'The broken links of a minority move the leadership.',
     rule: 'A majority must agree that the leader is poorly connected.',
     where: `${spec} › if a minority cannot call it`,
-    edits: [['group/placement/better-placed.ts', '> memberCount / 2', '> 0']],
+    edits: [['group/placement/better-placed.ts', ').length > memberCount / 2', ').length > 0']],
   },
   {
     name: 'unreported-member-ignored',
