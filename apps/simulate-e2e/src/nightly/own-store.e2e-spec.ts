@@ -135,6 +135,12 @@ describe('own-store', () => {
     );
   });
 
+  it('names a URL at which the frontend does not listen', async () => {
+    const { others } = await grade({ ...studentStore(), url: `http://127.0.0.1:${ports[5]}` }, '--timeout', '1');
+
+    expect(others[0]).toMatchObject({ result: 'failed', detail: expect.stringContaining('Nothing listens at') });
+  });
+
   it('does not start if another program listens at the URL', async () => {
     const handle = jest.fn();
     const server = createServer(handle).listen(ports[0], '127.0.0.1');

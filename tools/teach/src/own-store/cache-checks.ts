@@ -51,6 +51,7 @@ async function cachedAfter(
     // The previous pause may have ended a lease, without which nothing is cached.
     await cache(trial);
     trial.events.length = 0;
+    trial.log('The cache still contains items from earlier reads, which are not shown.');
     for (const name of reads) await trial.stockOf(name);
     let hits = 0;
     while (hits < count && (await isHit(trial, latest[hits] as string, patienceMs))) hits++;

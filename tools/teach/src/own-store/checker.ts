@@ -81,12 +81,7 @@ export class Checker {
     const close = (): void => trial.close();
     process.once('exit', close);
     try {
-      await trial.open().catch((error: unknown) => {
-        throw this.hasOpened && error instanceof Failed
-          ? new NotChecked(`The store did not start again: ${error.message}`)
-          : error;
-      });
-      this.hasOpened = true;
+      await this.open(trial);
       return { result: 'passed', detail: await run(trial), evidence: this.evidenceOf(trial) };
     } catch (error) {
       if (!(error instanceof Failed || error instanceof NotChecked)) throw error;
@@ -98,6 +93,18 @@ export class Checker {
     } finally {
       process.off('exit', close);
       close();
+    }
+  }
+
+  private async open(trial: Trial): Promise<void> {
+    try {
+      await trial.open();
+      this.hasOpened = true;
+    } catch (error) {
+      if (!(error instanceof Failed)) throw error;
+      if (this.hasOpened) throw new NotChecked(`The store did not start again: ${error.message}`);
+      if (trial.services.some(({ crash }) => crash) || (await acceptsConnections(this.file.url))) throw error;
+      throw new Failed(`Nothing listens at ${this.file.url}. Check "url" and "frontend", or raise --timeout.`);
     }
   }
 

@@ -4,7 +4,7 @@ import type { Service } from './service.js';
 import { Failed, type Order, type Trial } from './trial.js';
 
 /** The time that a restarted replica has to rejoin before the next one is killed. The API does not show when it has. */
-const rejoinMs = 3000;
+const rejoinMsOf = ({ timeoutMs }: Trial): number => Math.max(3000, timeoutMs / 10);
 
 export async function api(trial: Trial): Promise<string> {
   for (const name of trial.file.items) await trial.stockOf(name);
@@ -40,7 +40,7 @@ export async function restart(trial: Trial): Promise<string> {
   const orders = await withNewOrders(trial, []);
   for (const replica of trial.replicas) trial.kill(replica);
   await trial.start(...trial.replicas);
-  await sleep(rejoinMs);
+  await sleep(rejoinMsOf(trial));
   await expectOrders(trial, await withNewOrders(trial, orders));
   return 'The orders were found, and new orders received new numbers.';
 }
@@ -49,7 +49,7 @@ async function without(trial: Trial, replica: Service, action: () => Promise<unk
   trial.kill(replica);
   await action();
   await trial.start(replica);
-  await sleep(rejoinMs);
+  await sleep(rejoinMsOf(trial));
 }
 
 async function withNewOrders(trial: Trial, earlier: readonly Order[]): Promise<readonly Order[]> {

@@ -23,7 +23,7 @@ const isTexts = (value: unknown): value is string[] => Array.isArray(value) && v
 const fields: readonly (readonly [name: string, expected: string, isValid: (value: unknown) => boolean])[] = [
   [
     'url',
-    'an address without a path, such as "http://127.0.0.1:9000"',
+    'http:// with a host and port, such as "http://127.0.0.1:9000"',
     (url) => isText(url) && /^http:\/\/[^/?#@\s]+\/?$/.test(url) && URL.canParse(url),
   ],
   ['api', '"toys" or "stocks", or be left out', (api) => api === undefined || api === 'toys' || api === 'stocks'],
