@@ -37,7 +37,10 @@ function setUp() {
     return {};
   };
   const authenticator = { calling: { sign, deriveKey: () => Buffer.alloc(32) } };
-  const peers = new PeerConnections(new HttpService(), authenticator as never, { nodeId: 'frontend-1' } as never);
+  const http = new HttpService();
+  // With a chosen adapter, lookups open no stream in the background, so the connections can be counted.
+  http.axiosRef.defaults.adapter = 'http';
+  const peers = new PeerConnections(http, authenticator as never, { nodeId: 'frontend-1' } as never);
   const group = new OrderGroupClient(directory as never, peers);
   closing.push(() => group.onApplicationShutdown());
   return { directory, group, receivers };
