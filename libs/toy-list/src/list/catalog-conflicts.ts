@@ -46,7 +46,7 @@ export function pricesSetToCost(toys: readonly Toy[], { columns, existing }: Nam
       where: `the column ${header.quoted(cost)} would change selling prices, such as that of ${quoted(toy.name)} from ${from} to ${to}`,
       wanted: `confirmed with ${option} if customers pay it`,
       advice:
-        'An import never changes existing stock. If this is a delivery note, book each row with toys set NAME --add N.',
+        'An import never changes existing stock. If this is a delivery note, book each row with toys set NAME --add N. Import new toys separately, with their selling prices.',
     },
   ];
 }

@@ -38,8 +38,10 @@ export async function retryOnCatalog<Method extends keyof CatalogClient, Result>
 ): Promise<Result> {
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
-  let mayBeApplied = false;
+  // Why an attempt may have been applied. A later attempt's "Nothing was written" is true only of that attempt.
+  let doubt: string | undefined;
   for (;;) {
+    const mayBeApplied = doubt !== undefined;
     const outcome: Attempt<Result> = await findCatalog().then(
       ({ catalog }) =>
         send(catalog, { remainingMs: Math.ceil(totalMs - elapsedMs()), mayBeApplied }).catch(failedAttempt),
@@ -48,11 +50,13 @@ export async function retryOnCatalog<Method extends keyof CatalogClient, Result>
     if (outcome.kind === 'done') return outcome.result;
     if (outcome.kind === 'rejected') {
       const { error, isVerdict = false } = outcome;
-      throw unknownOutcome && mayBeApplied && !isVerdict ? unknownOutcome(error.message) : nothingChanged(error);
+      throw unknownOutcome && mayBeApplied && !isVerdict
+        ? unknownOutcome(`${doubt}; only a later attempt was rejected: ${error.message}`)
+        : nothingChanged(error);
     }
-    mayBeApplied ||= !outcome.definite && unknownOutcome !== undefined;
+    if (!outcome.definite && unknownOutcome) doubt ??= outcome.why;
     if (elapsedMs() >= retryForMs) {
-      if (unknownOutcome && mayBeApplied) throw unknownOutcome(outcome.why);
+      if (unknownOutcome && doubt !== undefined) throw unknownOutcome(doubt);
       throw nothingChanged(new LabError('no-answer', `No catalog accepted the ${name} (${outcome.why}).`));
     }
     await new Promise((resolve) => setTimeout(resolve, retryDelayMs));

@@ -42,6 +42,12 @@ describe('correctToy, which changes or removes a toy in the catalog,', () => {
     expect(sent).toEqual([correction, correction, correction]);
   });
 
+  it('explains an unknown outcome with the attempt that may have been applied', async () => {
+    const { outcome } = await run([unavailable, 'lost', { ...unavailable, detail: 'Nothing was written.' }]);
+
+    expect((outcome as LabError).message).toContain('was applied (socket closed). Repeat');
+  });
+
   it.each<[string, Reply[], Record<string, unknown>]>([
     ['no catalog accepts the request', ['no_leader', unavailable], unchanged],
     ['a catalog may run a release without this command', [unsupported], unchanged],
