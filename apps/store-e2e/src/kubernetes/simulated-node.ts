@@ -60,7 +60,7 @@ export class SimulatedNode {
       // the pod list is then at least as recent as the statuses.
       const sets = await this.list<StatefulSet>('apis/apps/v1', 'statefulsets');
       const budgets = await this.list<Budget>('apis/policy/v1', 'poddisruptionbudgets');
-      const pods = await this.list<Pod>('api/v1', 'pods');
+      const pods = await this.list<Pod>('api/v1', 'pods?fieldSelector=status.phase!=Failed,status.phase!=Succeeded');
       const settled = await Promise.all(pods.map((pod) => this.sync(pod, pods)));
       isUpdated = pods.every(isReady) && sets.every(({ spec, status }) => status.updatedReplicas === spec.replicas);
       return settled.every(Boolean) && sets.every((set) => isObserved(set, pods, budgets));

@@ -200,6 +200,7 @@ if (!isPossible)
         await cluster.replacePods([]);
         for (const pod of ['order-1', 'order-2', 'catalog-0', 'catalog-2'])
           await rm(cluster.volumeOf(pod), { recursive: true });
+        await leaveEndedFrontends(manifest.find(({ kind }) => kind === 'Deployment') as Workload);
 
         await runWithNode(script('stop'));
         await cluster.replacePods(await objectsOf('store'));
@@ -219,6 +220,16 @@ if (!isPossible)
         await rm(folder, { recursive: true, force: true });
       }
     }, 900_000);
+
+    /** The pods that a node evicts or shuts down stay listed, even after their Deployment is scaled to zero. */
+    async function leaveEndedFrontends({ spec }: Workload): Promise<void> {
+      const pods = `/api/v1/namespaces/${server.namespace}/pods`;
+      for (const phase of ['Failed', 'Succeeded']) {
+        const name = `frontend-${phase.toLowerCase()}`;
+        await server.call('POST', pods, { metadata: { name, labels: { app: 'frontend' } }, spec: spec.template.spec });
+        await server.call('PATCH', `${pods}/${name}/status`, { status: { phase } });
+      }
+    }
 
     /** Runs a script that waits for pods, while the node starts and removes them. */
     async function runWithNode(script: string): Promise<void> {
