@@ -14,7 +14,8 @@ module.exports = {
   extensionsToTreatAsEsm: ['.ts'],
   testEnvironmentOptions: { customExportConditions: ['@quorumkit/source', 'node', 'node-addons'] },
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
-  transform: { '^.+\\.ts$': ['@swc/jest', swc] },
+  // A debugger finds only a source map that is inside the code.
+  transform: { '^.+\\.ts$': ['@swc/jest', { ...swc, sourceMaps: 'inline' }] },
   // Tests wait for conditions. The timeout is long, so that a machine that stalls for seconds does not fail them.
   testTimeout: 60_000,
   // Tests of sockets and timers mostly wait, so no core is reserved for Jest itself.

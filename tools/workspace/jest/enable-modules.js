@@ -10,5 +10,9 @@ if (isJest && vm.SourceTextModule === undefined) {
     ...process.env,
     NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --experimental-vm-modules --no-warnings`,
   };
-  process.exit(spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit', env }).status ?? 1);
+  // The new process needs the inspector's port. An editor that attaches without this flag gives each process its own.
+  if (/--inspect(-brk|-wait)?[= ]/.test([...process.execArgv, env.NODE_OPTIONS].join(' ')))
+    require('node:inspector').close();
+  const args = [...process.execArgv, ...process.argv.slice(1)];
+  process.exit(spawnSync(process.execPath, args, { stdio: 'inherit', env }).status ?? 1);
 }
