@@ -7,7 +7,12 @@ export const workspace = fileURLToPath(new URL('../../../', import.meta.url));
 type Targets = Record<string, { options?: { command?: string } }>;
 export interface TaskGraph {
   readonly graph: { nodes: Record<string, { type: string; data: { root: string; targets: Targets } }> };
-  readonly tasks: { tasks: Record<string, { target: { project: string; target: string } }> };
+  readonly tasks: {
+    tasks: Record<
+      string,
+      { target: { project: string; target: string }; overrides: { __overrides_unparsed__?: string[] } }
+    >;
+  };
 }
 
 /** Returns the tasks that an Nx command would run. */

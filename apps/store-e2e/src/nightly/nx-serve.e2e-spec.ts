@@ -5,8 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { freePort } from '@quorumkit/leader/testing';
 import { findFreeBasePort, type StatusReport } from '@toystore/lab';
 import { copyCheckout } from '@toystore/packing/checkout-copy';
+import { Debugger } from '../debugger.js';
 import { until } from '../store-under-test.js';
 import { taskGraph } from '../task-graph.js';
 
@@ -65,14 +67,17 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
 
   it('starts the store on the port from .env.local, with human-readable logs instead of JSON', async () => {
     const { graph, tasks: plan } = await taskGraph('serve frontend');
+    const inspect = ['--inspect=order-3', `--inspect-port=${await freePort()}`];
     port = await findFreeBasePort();
     copyCheckout(copy, parts);
     writeFileSync(join(copy, '.env.local'), `PORT=${port}\n`);
     // The lab's commands run without this secret in their environment.
     const env = { PATH: process.env['PATH'], CLUSTER_SECRET: 'a secret that only the tasks of nx serve have' };
-    for (const { target } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
+    for (const { target, overrides } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
       const command = graph.nodes[target.project]?.data.targets[target.target]?.options?.command;
-      const task = spawn(`exec ${command}`, { cwd: copy, shell: true, env });
+      // The graph gives empty arguments to each task to which Nx does not forward those of the command line.
+      const args = overrides.__overrides_unparsed__ ?? inspect;
+      const task = spawn(`exec ${command} ${args.join(' ')}`, { cwd: copy, shell: true, env });
       for (const stream of [task.stdout, task.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
       tasks.push(task);
     }
@@ -87,6 +92,23 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     expect(await order.json()).toMatchObject({ data: { order_number: 0 } });
     expect(output).toMatch(new RegExp(`^order-1 +[\\d:]{8} info +listening url=http://127.0.0.1:${port + 11}$`, 'm'));
     expect(output).not.toContain('{"time"');
+  });
+
+  it('stops the named replica at a line of TypeScript, and takes orders while it is paused', async () => {
+    const inspectors = [...output.matchAll(/^(\S+) +Debugger listening on (\S+)/gm)];
+    expect(inspectors.map(([, name]) => name)).toEqual(['order-3']);
+    const client = await Debugger.attach(inspectors[0]?.[2] as string);
+    try {
+      await client.breakAt(join(copy, 'libs/domain/src/order/admission/place-order.ts'), 'this.inFlight += 1');
+      await until('order-3 leads', async () => (await status()).leader === 'order-3');
+
+      const order = fetch(`http://127.0.0.1:${port}/orders`, { method: 'POST', body: '{"name":"fox","quantity":1}' });
+
+      expect(await client.evaluate('request.name')).toBe('fox');
+      expect(await (await order).json()).toMatchObject({ data: { order_number: 1 } });
+    } finally {
+      client.detach();
+    }
   });
 
   it('keeps serving after a compile error, and restarts the frontend when the fix is saved by an atomic rename', async () => {
@@ -106,9 +128,9 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
 
   it('lets the lab inspect, verify, correct and export the store after that restart', async () => {
     expect((await status()).services.map(({ state }) => state)).toEqual(Array(5).fill('running'));
-    expect(await lab('verify')).toContain('Every invariant holds: 1 order on 3 replicas');
+    expect(await lab('verify')).toContain('Every invariant holds: 2 orders on 3 replicas');
     expect(await lab('explain tux --json')).toContain('"explained"');
-    expect(await lab('export backup')).toContain('has 1 order');
+    expect(await lab('export backup')).toContain('has 2 orders');
     await lab('toys export list.csv');
     await lab('toys set tux --price 3.21');
     expect(await get('/products/tux')).toContain('3.21');

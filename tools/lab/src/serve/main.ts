@@ -6,7 +6,7 @@ import { Interrupts } from '@toystore/contracts';
 import { endProcess } from '../cli/end-process.js';
 import { printFailure } from '../cli/output.js';
 import { asFileError } from '../file-error.js';
-import { LabError } from '../lab-error.js';
+import { parseInspectOptions } from './inspect-options.js';
 import { pollUntil } from './serve-context.js';
 import { nxFailureExitCode, TaskFailure } from './task-failure.js';
 
@@ -30,14 +30,10 @@ interrupts.signal.addEventListener('abort', () => stop.abort());
 const context = { checkout, log, signal: stop.signal };
 
 try {
-  if (options.length > 0)
-    throw new LabError(
-      'invalid-command',
-      `nx serve does not accept ${options.join(' ')}. Put settings such as PORT=9000 in the environment or in .env.local.`,
-    );
+  const inspect = parseInspectOptions(options);
   if (target === '--idle') await stopped;
   else if (target === 'watch') await (await import('./watch-sources.js')).watchSources(context);
-  else await (await import('./serve.js')).serve(target, context);
+  else await (await import('./serve.js')).serve(target, context, inspect);
 } catch (error) {
   const exitCode = printFailure({ json: false, stdout: log, stderr: log }, asFileError(error));
   process.exitCode = failure === undefined ? exitCode : nxFailureExitCode;

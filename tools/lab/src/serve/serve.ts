@@ -8,37 +8,39 @@ import { announceStart, recordedCurrency, recordStart } from '../store/reopening
 import { Housekeeping } from '../supervision/housekeeping.js';
 import { isPortFree } from '../topology/free-ports.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
+import { inspectFlags, type InspectOptions } from './inspect-options.js';
 import { unloadNxSettings } from './nx-environment.js';
 import { servedApps } from './project-files.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
-import { serveProcess } from './served-process.js';
+import { type ProcessSpec, serveProcess } from './served-process.js';
 import { servedDataDir, servedStore } from './served-store.js';
 import { TaskFile } from './task-file.js';
 
-const storeKinds: readonly string[] = ['catalog', 'order', 'frontend'] satisfies ServiceKind[];
+/** In the order of their inspector ports. */
+const storeKinds: readonly string[] = ['frontend', 'catalog', 'order'] satisfies ServiceKind[];
 
 /** Runs the service or the process of the store that is named `target`, until the task is stopped. */
-export async function serve(target: string, context: ServeContext): Promise<void> {
+export async function serve(target: string, context: ServeContext, inspect?: InspectOptions): Promise<void> {
   const { checkout, log } = context;
   unloadNxSettings(checkout, process.env);
-  if (servedApps(checkout).includes(target) && !storeKinds.includes(target)) {
+  const otherApps = servedApps(checkout).filter((app) => !storeKinds.includes(app));
+  if (otherApps.includes(target)) {
     // Any other service reads its own settings, including its port.
     const entry = join(checkout, 'apps', target, 'dist', 'main.js');
-    return serveProcess({ name: target, kind: target, entry, env: {} }, context);
+    const nodeFlags = inspectFlags(inspect, target, [target]);
+    return serveProcess({ name: target, kind: target, entry, env: {}, nodeFlags }, context);
   }
 
   for (const notice of loadLabSettings()) log(notice);
   const dataDir = servedDataDir(checkout);
   Object.assign(process.env, await recordedCurrency(dataDir, process.env));
   const store = servedStore(checkout, process.env);
-  const served = store.filter(({ kind, name }) => kind === target || name === target);
-  if (served.length === 0) {
-    const names = new Set([...servedApps(checkout), ...store.map(({ name }) => name)]);
-    throw new LabError(
-      'unknown-name',
-      `There is no service or process named '${target}', so nothing was started. Use one of: ${[...names].join(', ')}.`,
-    );
-  }
+  const names = storeKinds.flatMap((kind) => store.filter((spec) => spec.kind === kind)).map(({ name }) => name);
+  requireName(target, 'service or process', [...otherApps, ...storeKinds, ...names]);
+  if (inspect?.name !== undefined) requireName(inspect.name, 'process', [...names, ...otherApps]);
+  const served = store
+    .filter(({ kind, name }) => kind === target || name === target)
+    .map((spec) => ({ ...spec, nodeFlags: inspectFlags(inspect, spec.name, names) }));
   for (const spec of served) await requireFreePorts(spec);
   // Each service has its own task. Only the catalog's task waits, because nothing is sold or refilled without it.
   if (served.some(({ kind }) => kind === 'catalog')) {
@@ -49,9 +51,17 @@ export async function serve(target: string, context: ServeContext): Promise<void
   await serveTogether(served, store, context);
 }
 
+function requireName(name: string, what: string, names: readonly string[]): void {
+  if (names.includes(name)) return;
+  throw new LabError(
+    'unknown-name',
+    `There is no ${what} named '${name}', so nothing was started. Use one of: ${[...new Set(names)].join(', ')}.`,
+  );
+}
+
 /** If one of the processes fails, the others are shut down before its error is thrown. */
 async function serveTogether(
-  served: readonly ServiceSpec[],
+  served: readonly (ServiceSpec & ProcessSpec)[],
   store: readonly ServiceSpec[],
   context: ServeContext,
 ): Promise<void> {

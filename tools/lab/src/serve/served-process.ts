@@ -18,6 +18,7 @@ export interface ProcessSpec {
   /** The JavaScript file that `node` runs. */
   readonly entry: string;
   readonly env: Readonly<Record<string, string>>;
+  readonly nodeFlags?: readonly string[];
 }
 
 /** The exit code or the signal of a process that has ended unexpectedly. */
@@ -80,7 +81,8 @@ function reportFailure(
 }
 
 function start(spec: ProcessSpec, { log }: ServeContext): Run {
-  const child = spawn(process.execPath, ['--enable-source-maps', `--import=${orphanGuard}`, spec.entry], {
+  const flags = ['--enable-source-maps', `--import=${orphanGuard}`, ...(spec.nodeFlags ?? [])];
+  const child = spawn(process.execPath, [...flags, spec.entry], {
     env: { SHUTDOWN_DELAY_MS: '0', ...process.env, ...spec.env },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     // Ctrl-C must not reach the process directly, because the SIGTERM from `stop` would then be its second signal.
