@@ -66,17 +66,21 @@ function splitLine(words, { env, script, command }) {
       else if (isAfterScript || line.consumed.length > 0) line.forCommand.push(word);
       continue;
     }
+    const isNodeOption = process.allowedNodeEnvironmentFlags.has(word);
     const isMeantForCommand = options.has(name)
       ? name === 'dry-run' ||
         (isAfterScript &&
           (end === words.length || options.get(name).takesValue) &&
           sharedOptions.get(name)?.test(command))
-      : commandOptions().has(name) || (isAfterScript && !undefinedNpmOption.test(name));
+      : commandOptions().has(name) || (isAfterScript && !undefinedNpmOption.test(name) && !isNodeOption);
     if (isMeantForCommand && !(options.has(name) && (word.startsWith('--no-') || words[index + 1] === 'false'))) {
       line.consumed.push(word);
       line.forCommand.push(word);
     } else {
-      const hasValue = options.get(name)?.takesValue || /^(true|false|auto|always)$/.test(words[index + 1]);
+      const hasValue =
+        options.get(name)?.takesValue ||
+        (isNodeOption && (valueOf(name, env) ?? '') === words[index + 1]) ||
+        /^(true|false|auto|always)$/.test(words[index + 1]);
       line.forNpm.push(hasValue ? `${word}=${words[++index]}` : word);
     }
   }
@@ -93,7 +97,7 @@ function splitLine(words, { env, script, command }) {
 function splitEnvironment(env, args) {
   const operands = [...args];
   const consumed = [...commandOptions()].flatMap(([name, takesValue]) => {
-    const values = env[`npm_config_${name.replaceAll('-', '_')}`]?.split('\n\n') ?? [];
+    const values = valueOf(name, env)?.split('\n\n') ?? [];
     if (sharedOptions.has(name) || args.some((arg) => arg.split('=')[0] === `--${name}`)) return [];
     return values.map((value) => {
       if (value === '') return `--no-${name}`;
@@ -111,6 +115,9 @@ function splitEnvironment(env, args) {
     forCommand: [...operands, ...options],
   };
 }
+
+/** @type {(option: string, env: NodeJS.ProcessEnv) => string | undefined} */
+const valueOf = (option, env) => env[`npm_config_${option.replaceAll('-', '_')}`];
 
 /** @returns {Map<string, boolean>} the options in the commands' help texts, and whether each takes a value */
 function commandOptions() {

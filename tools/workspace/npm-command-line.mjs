@@ -7,20 +7,23 @@ import { join } from 'node:path';
 /**
  * @param {NodeJS.ProcessEnv} env
  * @param {readonly string[]} args the arguments that npm appended to the script
- * @returns {string[] | undefined} the words after `npm`, or undefined if npm keeps no log
+ * @returns {string[] | undefined} the words after `npm`, or undefined if npm keeps no log, or if running commands with
+ *   different options could be this one
  */
 export function npmCommandLine(env, args) {
   const folder = env.npm_config_logs_dir || join(env.npm_config_cache ?? '', '_logs');
   const title = withoutPasswords([env.npm_lifecycle_event, ...args].join(' ').trim());
-  for (const name of (attempt(() => readdirSync(folder)) ?? []).sort().reverse()) {
+  const lines = new Set();
+  for (const name of attempt(() => readdirSync(folder)) ?? []) {
     const log = attempt(() => readFileSync(join(folder, name), 'utf8')) ?? '';
     const field = (key) => new RegExp(`^\\d+ verbose ${key} (.*)`, 'm').exec(log)?.[1];
     if (field('exit') !== undefined || !withoutPasswords(field('title') ?? '').endsWith(` ${title}`)) continue;
-    // npm reads --ms as -m -s.
-    const line = field('argv')?.replaceAll('"--message" "--loglevel" "silent"', '"--ms"');
-    return attempt(() => line?.match(/"(?:[^"\\]|\\.)*"/g)?.map((word) => JSON.parse(word)));
+    lines.add(field('argv'));
   }
-  return undefined;
+  if (lines.size !== 1) return undefined;
+  // npm reads --ms as -m -s.
+  const line = [...lines][0]?.replaceAll('"--message" "--loglevel" "silent"', '"--ms"');
+  return attempt(() => line?.match(/"(?:[^"\\]|\\.)*"/g)?.map((word) => JSON.parse(word)));
 }
 
 /**

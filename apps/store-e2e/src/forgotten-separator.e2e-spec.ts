@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -47,6 +47,8 @@ describe('an npm script without -- before its options [needs a POSIX shell]', ()
     ['npm run bench compare --only orders', 'compare|--only|orders'],
     ['npm run chaos --seconds=5', 'chaos|--seconds|5'],
     ['npm run simulate raft --seed 3', 'raft|--seed|3'],
+    ['npm run lab status --max-old-space-size=4096 --json', 'status|--json'],
+    ['npm run chaos --watch', 'chaos|--watch'],
     ['npm_config_logs_max=0 npm start --currency EUR --no-restock', 'up|--currency=EUR|--no-restock'],
     ['npm_config_logs_max=0 npm run lab toys import a.csv --dry-run', 'toys|import|a.csv|--dry-run'],
   ])('runs nothing, and prints a line that passes them on: %s', (line, expected) => {
@@ -64,8 +66,24 @@ describe('an npm script without -- before its options [needs a POSIX shell]', ()
     ['npm start --prefix . --ignore-scripts --scripts-prepend-node-path=auto', 'up'],
     ['npm_config_offline=true npm_config_json=true npm_config_env=x npm run lab export a.jsonl', 'export|a.jsonl'],
     ['npm_config_logs_max=0 npm_config_target=22 npm run client --offline', ''],
+    ['npm run lab --max-old-space-size=4096 -- status', 'status'],
+    ['npm start --max_old_space_size=4096 --no-warnings --enable-source-maps', 'up'],
     ['npm run wrapper --port=9000', 'up|--port|9000'],
   ])('runs if all of them are meant for npm: %s', (line, received) => {
     expect(run(line)).toMatchObject({ status: 0, received });
+  });
+
+  it.each([
+    ['npm run client', 'npm run client --prob=0', { status: 0, received: '' }],
+    ['npm run client --prob=0', 'npm run client', { status: 2, received: undefined }],
+    ['npm run lab status --json', 'npm run lab status --json', { status: 2, received: undefined }],
+  ])('judges %s by its own options while %s is running', (line, other, expected) => {
+    const logs = mkdtempSync(join(checkout, 'logs-'));
+    run(`npm_config_logs_dir=${logs} ${other}`);
+    // This is the log of a command that started later, and has not ended.
+    const log = readFileSync(join(logs, readdirSync(logs)[0] as string), 'utf8');
+    writeFileSync(join(logs, '9999-debug-0.log'), log.replace(/^\d+ verbose exit [^]*/m, ''));
+
+    expect(run(`npm_config_logs_dir=${logs} ${line}`)).toMatchObject(expected);
   });
 });
