@@ -35,6 +35,8 @@ const boundaries = [
 
 const noAmbient = [
   'Date',
+  'Promise',
+  'globalThis',
   'setTimeout',
   'setInterval',
   'setImmediate',
@@ -168,7 +170,15 @@ export default tseslint.config(
         'error',
         { object: 'Math', property: 'random', message: 'Randomness enters as a seeded Prng.' },
       ],
-      'no-restricted-imports': ['error', { patterns: ['node:*', 'fs', 'net', 'http', 'crypto', 'rxjs*', '@nestjs/*'] }],
+      'no-restricted-imports': [
+        'error',
+        { patterns: [{ regex: '^[^.]', message: 'A core uses no Node.js API and no npm package.' }] },
+      ],
+      'no-restricted-syntax': [
+        'error',
+        ...bannedSyntax,
+        { selector: ':function[async=true], AwaitExpression, ImportExpression', message: 'A core uses no promise.' },
+      ],
     },
   },
 );

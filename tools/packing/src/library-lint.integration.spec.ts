@@ -12,6 +12,15 @@ const upwards = 'wire may not import group';
 const demonstration = "await import('@toystore/demo/message-trace');";
 const tool = '../tools/bench/src/a.ts';
 const deprecated = 'SystemClock is deprecated in @quorumkit/leader';
+const impure = [
+  ['Date.now()', "Unexpected use of 'Date'"],
+  ['globalThis.Date.now()', "Unexpected use of 'globalThis'"],
+  ['Promise.resolve()', "Unexpected use of 'Promise'"],
+  ['export const a = async () => 1', 'no promise'],
+  ["import('./b.js')", 'no promise'],
+  ["export { Client } from 'pg'", 'no npm package'],
+  ["import 'os'", 'no Node.js API'],
+] as const;
 const cases: readonly Case[] = [
   ['allow an import from a lower layer', wire, "import '../../primitives/b.js';"],
   ['allow a subfolder that is named like a higher layer', wire, "import '../group/b.js';"],
@@ -28,8 +37,11 @@ const cases: readonly Case[] = [
     "import '../directory/b.js';",
     'engines may not',
   ],
-  ['reject Date.now() in the consensus core', 'raft/src/election/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
-  ['reject Date.now() in the core of the cache', 'cache/src/core/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
+  ...impure.flatMap(([code, complaint]): Case[] => [
+    [`reject ${code} in the consensus core`, 'raft/src/election/a.ts', code, complaint],
+    [`reject ${code} in the core of the cache`, 'cache/src/core/a.ts', code, complaint],
+    [`allow ${code} outside the cores`, 'cache/src/postgres/a.ts', code],
+  ]),
   [
     'reject importing the demo package in a service',
     '../apps/order/src/a.ts',
