@@ -243,7 +243,8 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     expect(announced).toEqual([{ ...report.failedRequests?.[0], count: 1 }]);
     expect(text).toMatch(/^ {2}POST \/orders {"name":"Tux","quantity":\d} \(and \d+ similar\)$/m);
     expect(text.split(`\n    ${shown}`)).toHaveLength(2);
-    expect(text).not.toMatch(/encountered an outage|served no client/);
+    expect(report.requirements?.find(({ id }) => id === 'recovery')?.detail).toBe('No order was acknowledged.');
+    expect(text).not.toContain('served no client');
     expect(text.length).toBeLessThan(4_000);
   });
 
