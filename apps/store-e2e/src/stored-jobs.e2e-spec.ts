@@ -229,16 +229,19 @@ for (const [place, isInstalled, open, unread] of storagesWithRetry) {
 }
 
 const storagesWithCron = [
-  ['in a folder', true, () => folderFrom('jobs-5.tar.gz')],
-  ['on PostgreSQL', hasPostgres, () => releasedDatabase('ff3c7a8')],
+  ['ff3c7a8', 'in a folder', true, () => folderFrom('jobs-5.tar.gz')],
+  ['ff3c7a8', 'on PostgreSQL', hasPostgres, () => releasedDatabase('ff3c7a8')],
+  ['261264a', 'in a folder', true, () => folderFrom('jobs-6.tar.gz')],
+  ['261264a', 'on PostgreSQL', hasPostgres, () => releasedDatabase('261264a')],
 ] as const;
+const afterStoring = { ff3c7a8: '2026-12-31T23:20:00Z', '261264a': '2027-01-02T09:20:00Z' };
 
-for (const [place, isInstalled, open] of storagesWithCron) {
+for (const [release, place, isInstalled, open] of storagesWithCron) {
   (isInstalled ? describe : describe.skip)(
-    `a job schedule that the earlier release ff3c7a8 has stored ${place}`,
+    `a job schedule that the earlier release ${release} has stored ${place}`,
     () => {
       it('keeps its history, and goes on running with its data', async () => {
-        const start = '2026-12-31T23:20:00Z';
+        const start = afterStoring[release];
         const application = await lead({ ...(await open()), clock: new ClockAfterStoring(start) }, Mails);
         const jobs = application.get(LeaderJobs);
         const { sent } = application.get(Mails);

@@ -13,6 +13,7 @@ const dumps = {
   aecdfe7: 'postgres-2.sql.gz',
   '90fe840': 'postgres-3.sql.gz',
   ff3c7a8: 'postgres-4.sql.gz',
+  '261264a': 'postgres-5.sql.gz',
 };
 
 export type DumpedRelease = keyof typeof dumps;
