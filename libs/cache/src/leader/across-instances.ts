@@ -24,6 +24,10 @@ import { GroupMember } from './group-member.js';
  * with `node:cluster` or PM2. A worker without an HTTP server can become the leader, so give it its own `LEADER_URL`,
  * or set `LEADER_OBSERVER=true`. If you give `LeaderModule` your own `auth`, it must implement `deriveKey`.
  *
+ * Without a stream to the leader, an instance sends each call as `POST /leader/service-calls`. Calls and responses are
+ * signed, so a response from a proxy never counts as the leader's. The route bypasses global guards and middleware,
+ * unless the group has no secret.
+ *
  * A group can have at most 512 instances. A write that names more than 1,000 keys empties all caches. An instance
  * rejects further writes while 10,000 keys are being written.
  *

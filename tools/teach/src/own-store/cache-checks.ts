@@ -3,7 +3,7 @@ import { Failed, NotChecked, type Trial } from './trial.js';
 
 /** How long each attempt waits for a hit. One miss proves nothing: the machine may be busy, or a lease may have ended. */
 const patiencesMs = [250, 500, 1000, 2000];
-/** SIGSTOP does not stop all threads of a process at once. */
+/** SIGSTOP does not stop all threads of a process simultaneously. */
 const stopMs = 20;
 
 export async function cache(trial: Trial): Promise<string> {

@@ -86,6 +86,12 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  * A group that only runs jobs (see `leaseMs`) starts and logs a warning. In the first two cases, its jobs wait for the
  * repair. On Neon and Aurora, the engine does not check `fsync`, `full_page_writes` or standbys.
  *
+ * Give rotating logins one owner with `ALTER ROLE login SET role = 'app'`, because PgBouncer rejects `options`.
+ *
+ * To start empty after the tables were dropped, stop all instances and run the `DROP` statements that a new instance
+ * logs. If the SQL domains `quorumkit_marker` and `public.quorumkit_log` were dropped too, a new instance cannot detect
+ * the loss.
+ *
  * All groups and fence stores that use the returned engine share its connections. It keeps two open, or one through a
  * pooler. It opens one more to transfer a large snapshot or to trim a log, but does not depend on that one.
  *

@@ -65,6 +65,18 @@ export interface RunOptions extends JobTargetOptions {
  * Until a leader applies a stored request, `list` and `history` do not show it. If the leader then rejects it, the
  * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait.
  *
+ * These rules apply when a leader reads a stored request late:
+ *
+ * - A `pause` and a `resume` drop only the due times between them, and the runs that were already waiting. A new cron
+ *   schedule counts its due times from the call. The leader then catches up as after any downtime.
+ * - If a request that was stored ahead of a recorded start postpones, removes, pauses or cancels that run, the leader
+ *   withdraws the start, and the run uses no attempt. A request that is stored after the start may find the method
+ *   running.
+ * - The time of a request comes from the caller's clock. The leader keeps it between the job's last recorded time and
+ *   its own present, so a wrong clock can shift the effect but cannot reorder requests.
+ * - A due time that passed without a leader, before a pause without `hold`, is caught up only if the `resume` is stored
+ *   too. Otherwise it is dropped.
+ *
  * With embedded Raft, requests go to the leader's URL, and fail with `NoLeaderError` if there is no leader for 5 s.
  */
 @Injectable()
