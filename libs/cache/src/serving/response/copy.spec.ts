@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { describe, expect, it } from '@jest/globals';
 
 import { copyOf, UncopyableError } from './copy.js';
+import { Payload } from './payload.js';
 
 class Toy {
   tags = ['sea'];
@@ -146,4 +147,22 @@ it('does not copy a class that resembles ObjectId but keeps its ID private', () 
   ids.set(id, 'a'.repeat(24));
 
   expect(() => copyOf({ id })).toThrow(UncopyableError);
+});
+
+it('stores an ObjectId in its smaller JSON form if only the serializer sees it', () => {
+  const texts = new WeakMap<object, string>();
+  class ObjectId {
+    readonly bytes = Buffer.of(10);
+    _bsontype() {}
+    getTimestamp() {}
+    toHexString() {
+      return texts.get(this) ?? this.bytes.toString('hex');
+    }
+    toJSON() {
+      return this.toHexString();
+    }
+  }
+  const stored = (mayBeJson: boolean) => new Payload([new ObjectId()], undefined, { mayBeJson }).value;
+
+  expect([stored(true), stored(false)]).toEqual([['0a'], [expect.any(ObjectId)]]);
 });

@@ -19,8 +19,8 @@ interface Walk {
    * because it may be bound to the original.
    */
   within: string | undefined;
-  /** An `ObjectId` keeps a Mongoose document uncopyable. A copy would not track changes to its arrays for `save`. */
-  isInDocument: boolean;
+  /** Always true inside a Mongoose document, because its copy would not track changes to its arrays for `save`. */
+  rejectsObjectIds: boolean;
   /** Whether the original is itself an unmodified copy. */
   readonly isOfCopy: boolean;
   bytes: number;
@@ -39,9 +39,9 @@ export function copyOf<T>(value: T, options?: Pick<Walk, 'isOfCopy'>): T {
 /** Works like `copyOf`, and also estimates the memory of the copy and its JSON together. */
 export function measuredCopyOf(
   value: unknown,
-  { isOfCopy = false } = {},
+  { isOfCopy = false, rejectsObjectIds = false } = {},
 ): { readonly copy: unknown; readonly bytes: number } {
-  const walk: Walk = { known: new Map(), within: undefined, isInDocument: false, isOfCopy, bytes: 0 };
+  const walk: Walk = { known: new Map(), within: undefined, rejectsObjectIds, isOfCopy, bytes: 0 };
   return { copy: copied(value, walk), bytes: walk.bytes };
 }
 
@@ -62,7 +62,7 @@ function copied(value: unknown, walk: Walk): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const before = walk.known.get(value);
   // A document's `ObjectId` must be rejected even if it has already been copied outside the document.
-  if (before !== undefined && !(walk.isInDocument && isObjectIdPrototype(Object(Object.getPrototypeOf(value)))))
+  if (before !== undefined && !(walk.rejectsObjectIds && isObjectIdPrototype(Object(Object.getPrototypeOf(value)))))
     return before;
   walk.bytes += objectBytes;
   if (Array.isArray(value)) return copiedArray(value, walk);
@@ -156,16 +156,16 @@ function copiedNative(value: object, prototype: object, walk: Walk): object | un
 }
 
 function copiedInstance(value: object, prototype: object, walk: Walk): object {
-  const { within: outer, isInDocument } = walk;
+  const { within: outer, rejectsObjectIds } = walk;
   const within = outer ?? `an instance of ${(prototype as { constructor?: { name?: string } }).constructor?.name}`;
   if (value instanceof EventEmitter) throw new UncopyableError(`${within} is or holds an event emitter`);
   const seemsPrivate = hasPrivateState(prototype);
-  if (seemsPrivate && (isInDocument || !isObjectIdPrototype(prototype)))
+  if (seemsPrivate && (rejectsObjectIds || !isObjectIdPrototype(prototype)))
     throw new UncopyableError(`${within} has private state`);
   const copy = Object.create(prototype) as Record<PropertyKey, unknown>;
   walk.known.set(value, copy);
   walk.within = within;
-  walk.isInDocument ||= isMongooseDocument(value);
+  walk.rejectsObjectIds ||= isMongooseDocument(value);
   for (const name of Reflect.ownKeys(value)) {
     const property = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
     if (!('value' in property)) throw new UncopyableError(`${within} has the accessor ${String(name)}`);
@@ -180,7 +180,7 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
   if (seemsPrivate && !walk.isOfCopy && !hasSameObjectId(value, copy))
     throw new UncopyableError(`${within} has private state`);
   walk.within = outer;
-  walk.isInDocument = isInDocument;
+  walk.rejectsObjectIds = rejectsObjectIds;
   return copy;
 }
 

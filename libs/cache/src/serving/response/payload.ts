@@ -67,7 +67,8 @@ function measured(stream: BufferedStream): { readonly copy: unknown; readonly by
 
 function snapshotOf(value: unknown, mayBeJson: boolean): { readonly copy: unknown; readonly bytes: number } {
   try {
-    return measuredCopyOf(value);
+    // The JSON form of rows with MongoDB's IDs takes half the time and memory of their copy.
+    return measuredCopyOf(value, { rejectsObjectIds: mayBeJson });
   } catch (error) {
     const json = error instanceof UncopyableError && mayBeJson ? jsonOf(value) : undefined;
     // Store the JSON form only for objects and arrays. A top-level string would be sent as plain text, without quotes.
