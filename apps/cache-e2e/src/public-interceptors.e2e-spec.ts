@@ -14,7 +14,7 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
-import { map, Observable, retry, tap } from 'rxjs';
+import { from, map, Observable, retry, tap, toArray } from 'rxjs';
 
 import * as library from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
@@ -23,7 +23,17 @@ import { until, type TestBed } from './test-bed.js';
 
 const { absent, Cached, cacheGroup, CacheInterceptor, CoherentCache, CoherentCacheModule } = library;
 type Interceptors = Parameters<typeof UseInterceptors>;
-type Handler = (request: { params: { name: string }; total?: number }) => unknown;
+type Request = {
+  params: { name: string };
+  headers: Record<string, unknown>;
+  total?: number;
+  paging: { total?: number };
+};
+type Handler = (request: Request) => unknown;
+
+const changing = (change: (request: Request) => unknown): NestInterceptor => ({
+  intercept: (context, next) => (change(context.switchToHttp().getRequest()), next.handle()),
+});
 
 class ByRole implements NestInterceptor {
   intercept: NestInterceptor['intercept'] = (context, next) => {
@@ -167,6 +177,57 @@ function toys({
       expect([await get(), await get('guest')]).toEqual(['2', '1']);
       expect(warnings).toEqual([expect.stringContaining('request.total')]);
     });
+
+    it.each<[string, library.CachedOptions, Parameters<library.CoherentCache['invalidate']>[0]]>([
+      ['the default key', {}, 'toys/tux'],
+      ['key', { key: ({ name }) => `items/${name}` }, 'items/tux'],
+      ['groups', { groups: ({ name }) => [`toy-${name}`] }, cacheGroup('toy-tux')],
+    ])('may convert a parameter that %s reads', async (_, options, target) => {
+      const parsing = changing(({ params }) => Object.assign(params, { name: { id: params.name } }));
+      const { get, warm, cache } = await start([
+        toys({ onClass: [parsing], options, handler: ({ params }) => params.name }),
+      ]);
+      await warm();
+
+      expect(await get('admin', 'toys/fox')).toBe('{"id":"fox"}');
+      cache.invalidate(target);
+      expect(await get()).toBe('{"id":"tux"}');
+    });
+
+    it('may select an entry with a header', async () => {
+      const naming = changing(({ headers }) => (headers['x-role'] = headers['authorization']));
+      const { get, warm, cache } = await start([
+        toys({ onClass: [naming], handler: ({ headers }) => headers['x-role'] }),
+      ]);
+      await warm();
+
+      expect([await get('guest'), await get('guest'), await get()]).toEqual(['guest', 'guest hit', 'admin hit']);
+      cache.invalidate('toys/tux');
+      expect(await get('guest')).toBe('guest');
+    });
+
+    it.each([[[]], [[1]], [[1, 2, 3]]])('receive all values of an observable on hits: %j', async (values) => {
+      const collecting: NestInterceptor = { intercept: (_, next) => next.handle().pipe(toArray()) };
+      const { get, warm } = await start([toys({ onClass: [collecting], handler: () => from(values) })]);
+
+      expect([await get(), await warm().then(() => get())]).toEqual([`[${values}]`, `[${values}] hit`]);
+    });
+
+    it.each([false, true])(
+      'prevent caching only if the handler fills in an object on the request (global: %s)',
+      async (isGlobal) => {
+        const paging = [changing((request) => (request.paging = {}))];
+        const handler: Handler = ({ params, paging }) => (params.name === 'tux' ? 1 : (paging.total = 3));
+        const { get, warm, warnings } = await start(
+          [toys({ onClass: isGlobal ? [ByRole] : paging, handler })],
+          isGlobal ? paging : [],
+        );
+        await warm();
+
+        expect([await get('admin', 'toys/all'), await get('admin', 'toys/all')]).toEqual(['3', '3']);
+        expect(warnings).toEqual([expect.stringContaining('request.paging.total')]);
+      },
+    );
 
     it('prevent caching if they read the clock before the handler, unlike a global interceptor', async () => {
       const clock: NestInterceptor = { intercept: (_, next) => bed.read('select now()').then(() => next.handle()) };

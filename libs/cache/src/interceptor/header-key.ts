@@ -28,7 +28,7 @@ const stepBytes = 200;
 /** The most names that `Vary` can add to a route's key. A response that needs more is not shared. */
 const addedNamesMax = 32;
 
-const variantPattern = /\nheaders=[^\n]*/;
+const variantPattern = /\nheaders=[^\n]*/g;
 
 /**
  * Computes the part of a route's cache key that comes from the request headers. Unknown headers are included, so they

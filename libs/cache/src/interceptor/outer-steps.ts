@@ -8,6 +8,7 @@ import { currentLoad, LoadScope } from '../serving/call-context.js';
 import { everything, groupKeys } from '../serving/group-keys.js';
 import { inheritSources } from '../serving/nested-reads.js';
 import type { Approval, Payload } from '../serving/response/payload.js';
+import type { RequestKey } from './request-key.js';
 import type { RequestState } from './request-state.js';
 
 /** A request waits no longer for the wrappers of another, because they may in turn be waiting for it. */
@@ -18,6 +19,9 @@ const lateGroups = new WeakMap<CacheRuntime, LruSlots<CacheKey, readonly string[
 
 /** The start of a public route's interceptors. They can pass inputs to the handler, so the load's checks cover them. */
 interface BeforeInterceptors {
+  /** The options `key` and `groups` expect the parameters as they were before an interceptor converted them. */
+  readonly key: RequestKey;
+  readonly groups: readonly string[] | undefined;
   /** The logical time. */
   readonly tick: number;
   /** Present if locals would be compared even if the route had no interceptors of its own. */

@@ -129,6 +129,18 @@ export function isStillKey(
   return !isForUser(request, options) && headerKeyOf(runtime, options).variantOf(request) === headers;
 }
 
+/** Adds the request's headers to a key again if they have changed, because an interceptor may put a role into one. */
+export function withChangedHeaders(
+  runtime: CacheRuntime,
+  options: CachedOptions,
+  request: IncomingRequest,
+  found: RequestKey,
+): RequestKey {
+  if (found.kind === 'bypass') return found;
+  const headers = headerKeyOf(runtime, options).variantOf(request);
+  return headers === found.headers ? found : { ...found, key: variantOf(found.key, headers ?? 'headers=') };
+}
+
 /** Whether a guard or a middleware has set `request.user`, on a route without `public` or `scope: 'private'`. */
 function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope'>): boolean {
   if (route.public === true || route.scope === 'private') return false;

@@ -24,6 +24,8 @@ export class RequestState {
     private readonly application: InspectedApplication,
     { request, response }: { readonly request: object; readonly response: unknown },
     exposure: Exposure,
+    /** Present behind a public route's interceptors, which often give the handler an object on the request to fill in. */
+    private readonly beforeInterceptors?: { readonly state: RequestState | undefined },
   ) {
     this.request = request;
     this.response = response;
@@ -42,9 +44,10 @@ export class RequestState {
     if (before === undefined) return [];
     const now = this.currentLocals();
     const harmless = [languageContext, ...ignored];
-    return [...new Set([...now.keys(), ...before.keys()])]
+    const changed = [...now.keys(), ...before.keys()]
       .filter((name) => !Object.is(before.get(name), now.get(name)))
       .filter((name) => !harmless.some((each) => name === each || name.startsWith(`${each}.`)));
+    return [...new Set([...changed, ...(this.beforeInterceptors?.state?.changedLocals(ignored) ?? [])])];
   }
 
   private deferredCookies(): readonly unknown[] {
@@ -54,15 +57,16 @@ export class RequestState {
   /** Returns the properties of the request, of `res.locals`, of the request's contexts and of the plain data in them. */
   private currentLocals(): ReadonlyMap<string, unknown> {
     const found = new Map<string, unknown>();
+    const add = (name: string, value: unknown, hasParts: boolean): void => {
+      found.set(name, value);
+      if (hasParts && isPlainData(value))
+        for (const [part, each] of entriesOf(value)) found.set(`${name}.${part}`, each);
+    };
     for (const [name, value] of Object.entries(this.request))
-      if (!internalProperty.test(name)) found.set(`request.${name}`, value);
+      if (!internalProperty.test(name)) add(`request.${name}`, value, this.beforeInterceptors !== undefined);
     const locals = ['res.locals', (Object(this.response) as Properties)['locals']] as const;
     for (const [place, context] of [locals, ...this.application.contextsOf(this.request)])
-      for (const [name, value] of entriesOf(context)) {
-        found.set(`${place}.${name}`, value);
-        if (isPlainData(value))
-          for (const [inner, each] of entriesOf(value)) found.set(`${place}.${name}.${inner}`, each);
-      }
+      for (const [name, value] of entriesOf(context)) add(`${place}.${name}`, value, true);
     return found;
   }
 }

@@ -1,5 +1,5 @@
 import { NotFoundException, type CallHandler, type ExecutionContext, type HttpServer } from '@nestjs/common';
-import { lastValueFrom, map, tap, type Observable } from 'rxjs';
+import { lastValueFrom, map, mergeMap, tap, type Observable } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
@@ -19,6 +19,7 @@ import { postponedLookUps } from './automatic-interceptor.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { logBypass, logDecision } from './decision-log.js';
 import { declaredCacheControl } from './declared-headers.js';
+import { collectingEmissions, emissionsIn } from './emissions.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
@@ -28,6 +29,7 @@ import {
   requestKey,
   routeNameOf,
   sharedKey,
+  withChangedHeaders,
   type BypassReason,
   type RequestKey,
 } from './request-key.js';
@@ -80,7 +82,6 @@ export class RouteRequest implements Exchange {
     this.request = http.getRequest<IncomingRequest>();
     this.response = http.getResponse<unknown>();
     this.options = call.options;
-    this.snapshot = call.outerSteps?.beforeInterceptors?.state;
     this.output = new HttpResponse(runtime, application, adapter, this);
   }
 
@@ -90,7 +91,12 @@ export class RouteRequest implements Exchange {
   }
 
   get state(): RequestState {
-    return (this.snapshot ??= new RequestState(this.application, this, this.exposure));
+    return (this.snapshot ??= new RequestState(
+      this.application,
+      this,
+      this.exposure,
+      this.call.outerSteps?.beforeInterceptors,
+    ));
   }
 
   get declaredCacheControl(): string | undefined {
@@ -117,14 +123,21 @@ export class RouteRequest implements Exchange {
   }
 
   findKey(): RequestKey {
-    return requestKey(this.runtime, this.call, this.request);
+    const earlier = this.call.outerSteps?.beforeInterceptors?.key;
+    if (earlier === undefined) return requestKey(this.runtime, this.call, this.request);
+    return withChangedHeaders(this.runtime, this.options, this.request, earlier);
+  }
+
+  private findGroups(): LookUp['groups'] {
+    const { groups } = this.options;
+    return typeof groups === 'function' ? groups(this.request.params, this.request.query ?? {}) : groups;
   }
 
   /** Returns the options for the lookup of `key`. Call it once, immediately before that lookup. */
   prepareLookUp(key: CacheKey): LookUp {
     const { runtime, request, options } = this;
     const { context } = this.call;
-    const { groups } = options;
+    const before = this.call.outerSteps?.beforeInterceptors;
     const nodeRequest = nodeRequestOf(request);
     const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);
     runtime.advice.unknownRoutes.delete(options);
@@ -137,13 +150,13 @@ export class RouteRequest implements Exchange {
         this.call.outerSteps === undefined
           ? retentionOf(options)
           : { ...retentionOf(options), staleWhileRevalidateMs: 0 },
-      groups: typeof groups === 'function' ? groups(request.params, request.query ?? {}) : groups,
+      groups: before === undefined ? this.findGroups() : before.groups,
       mayHide: isServerFault,
       ignoresSignal: true,
       miss: runtime.misses.get(nodeRequest),
       request: nodeRequest,
       since: arrivalOf(runtime, nodeRequest),
-      inputsSince: this.call.outerSteps?.beforeInterceptors?.tick,
+      inputsSince: before?.tick,
       mayKeepJson: this.exposure !== 'value' && runtime.routesCachedInnermost.has(options),
       tables: options.tables,
       ignoreTables: options.ignoreTables,
@@ -235,7 +248,10 @@ export class RouteRequest implements Exchange {
   /** Runs the route's other interceptors as if there were no cache, and calls `serve` in place of pipes and handler. */
   passInterceptors(serve: ServeInside): Observable<unknown> {
     if (this.isPassedOn) return this.passOn();
+    const key = this.findKey();
     const steps = new OuterSteps(this.runtime, {
+      key,
+      groups: key.kind === 'key' ? this.findGroups() : undefined,
       tick: nextTick(this.runtime.state.changes),
       state: this.application.exposureOf(this.options, this.response) === 'value' ? this.state : undefined,
     });
@@ -244,7 +260,9 @@ export class RouteRequest implements Exchange {
       // This attempt has ended without reaching the handler, so the call belongs to a retry.
       if (steps.approval.isGiven !== undefined) return handler.handle();
       steps.reachedHandler();
-      return serve({ handle: () => handlerResult(this, handler) }, steps).pipe(map((each) => call.unwrap(each)));
+      return serve({ handle: () => handlerResult(this, collectingEmissions(handler)) }, steps).pipe(
+        mergeMap((each) => emissionsIn(call.unwrap(each))),
+      );
     });
     const setHeaders = (): void => {
       if (this.record.isSent) return;
