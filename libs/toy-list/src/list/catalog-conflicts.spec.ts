@@ -84,3 +84,24 @@ describe('an option that the title repeats', () => {
     expect(read(`Title,Option1 Value,Option2 Value,Qty,Price / ${rows}`, names)).toBe(toys);
   });
 });
+
+describe('a list that 0.6.0 accepted, with an option that its title repeats', () => {
+  const sizes = (title: string, ...values: string[]) =>
+    ['Name,Size,Stock,Price', ...values.map((value, at) => `${title},${value},${at + 1},12`)].join(' / ');
+
+  it.each([
+    ["Kid's Cape", ['S', 'S', 'M'], ["Kid's Cape", "Kid's Cape (M)"], "Kid's Cape 1 1200; Kid's Cape (M) 3 1200"],
+    ['24 or 48', ['24', '48'], ['24 or 48'], '24 or 48 1 1200'],
+    ['24 or 48', ['24', '48'], [], '24 or 48 (24) 1 1200; 24 or 48 (48) 2 1200'],
+  ])('adds no toy again with --skip-invalid: %s in %j, if the catalog has %j', (title, values, names, toys) => {
+    expect(read(sizes(title, ...values), names, '--column option=Size --skip-invalid')).toBe(toys);
+  });
+
+  it('omits the option if the name would be too long', () => {
+    const title = 'Extra Large Stacking Rainbow of Beech Wood for Toddlers';
+
+    expect(read(sizes(title, 'Extra Large', 'S'), [], '--column option=Size')).toBe(
+      `${title} 1 1200; ${title} (S) 2 1200`,
+    );
+  });
+});

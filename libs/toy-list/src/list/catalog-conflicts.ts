@@ -25,8 +25,8 @@ export function renamedToys(rows: readonly ProductRow[], context: NamingContext)
     if (known === undefined || existing.has(text)) return [];
     return {
       where: `line ${rows[offset]?.row.line}: --column option would add ${quoted(text)}, with its stock, alongside ${quoted(known.text)}`,
-      wanted: 'imported without that option',
-      advice: 'Edit the name of each row that is a new toy instead, for example from "Kite" to "Kite (green)".',
+      wanted: 'imported without that option, after you rename any new toy',
+      advice: 'Edit the name of each row that is a new toy, for example from "Kite" to "Kite (green)".',
     };
   });
 }

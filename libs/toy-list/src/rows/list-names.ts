@@ -3,7 +3,15 @@ import { identifierHeader } from '../table/column-words.js';
 import type { ListOptions } from '../table/list-options.js';
 import type { ProductRow } from '../table/product-rows.js';
 import type { ToyColumns } from '../table/toy-columns.js';
-import { type NameParts, namePartsOf, nameWith, shortenedNames, type ToyName, type VariantOption } from './toy-name.js';
+import {
+  isTooLong,
+  type NameParts,
+  namePartsOf,
+  nameWith,
+  shortenedNames,
+  type ToyName,
+  type VariantOption,
+} from './toy-name.js';
 
 /** The prices of the catalog's toys in cents, by name. */
 export type ExistingToys = ReadonlyMap<string, number>;
@@ -41,15 +49,28 @@ export function listNames(
   if (repeatedCount === 0) return named(() => false);
 
   const preferred = named(distinguishing(parts, columns));
-  // The bits of `kept` select the repeated options. Without any, the name is that of release 0.6.0.
-  const spellings = Array.from({ length: 2 ** Math.min(repeatedCount, repeatedOptionsMax) }, (_, kept) =>
-    unambiguousIn(
-      existing,
-      named((option, each) => ((kept >> repeatedIn(each).indexOf(option)) & 1) === 1),
-    ),
-  );
-  const known = [...spellings.slice(0, 1), unambiguousIn(existing, preferred), ...spellings.slice(1)];
-  return preferred.map((name, offset) => known.find((names) => names[offset])?.[offset] ?? name);
+  // These are the names of release 0.6.0.
+  const plain = named(() => false);
+  const plainRows = groupBy(plain, ({ text }) => text);
+  const known = [unambiguousIn(existing, plain), unambiguousIn(existing, preferred)];
+  const knownAt = (offset: number): ListedName | undefined => known.find((names) => names[offset])?.[offset];
+  // The bits of `kept` select the repeated options.
+  for (let kept = 1; kept < 2 ** Math.min(repeatedCount, repeatedOptionsMax); kept++) {
+    if (existing.size === 0 || rows.every((_, offset) => knownAt(offset))) break;
+    known.push(
+      unambiguousIn(
+        existing,
+        named((option, each) => ((kept >> repeatedIn(each).indexOf(option)) & 1) === 1),
+      ),
+    );
+  }
+  return preferred.map((name, offset) => {
+    const short = plain[offset] ?? name;
+    const isUnique = plainRows.get(short.text)?.length === 1;
+    // An earlier import with `--skip-invalid` took the first of the rows that share a name, and skipped the others.
+    const wasImported = options.skipInvalid === true && existing.has(short.text) && !existing.has(name.text);
+    return knownAt(offset) ?? (wasImported || (isUnique && isTooLong(name.text)) ? short : name);
+  });
 }
 
 /** Replaces each name with undefined, unless the catalog has it and no other row does. */
