@@ -13,3 +13,17 @@ it.each([
 
   expect(chooseSuccessor('a', { reports, memberCount: 2, busyMs: 0, hasJobs })?.id).toBe(successor);
 });
+
+it.each([
+  ['declared', 'b'],
+  ['missing', undefined],
+] as const)('a distant member may succeed unless a quick one lacks the jobs: %s', (leaderJobs, successor) => {
+  const member = { url: 'http://a.invalid', peers: [], canLead: false, leaderJobs: 'declared' } as const;
+  const reports = [
+    { ...member, id: 'a', serverCallMs: 2000, serverReadMs: 2000 },
+    { ...member, id: 'b', serverCallMs: 310, serverReadMs: 310, canLead: true },
+    { ...member, id: 'c', leaderJobs },
+  ];
+
+  expect(chooseSuccessor('a', { reports, memberCount: 3, busyMs: 0, hasJobs: true })?.id).toBe(successor);
+});

@@ -18,7 +18,11 @@ export function chooseSuccessor(
   leader: string,
   view: PlacementView & { readonly hasJobs: boolean },
 ): Successor | undefined {
-  const hasQuickRival = view.reports.some((each) => each.leaderJobs !== undefined && each.serverCallMs === undefined);
+  // A member without the jobs must not claim leadership ahead of the successor.
+  const hasQuickRival = view.reports.some(
+    ({ leaderJobs = 'declared', serverCallMs }) =>
+      view.hasJobs && leaderJobs !== 'declared' && serverCallMs === undefined,
+  );
   const ranked = (members: readonly Measurements[]): readonly Measurements[] =>
     members
       .filter(({ canLead, leaderJobs }) => canLead && !(view.hasJobs && leaderJobs === 'unknown'))
