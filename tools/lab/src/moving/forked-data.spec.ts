@@ -7,7 +7,7 @@ const empty = { group: 'any', term: 1, snapshot: undefined, parts: new Map(), en
 
 describe('a build without the field of a fork', () => {
   it.each([StockStateMachine, OrderStateMachine])('rejects its log and its snapshots in %p', (Machine) => {
-    const fork = OfflineGroup.ofMember<unknown>(empty, Object.assign(new Machine(), { commandsFor: () => 6 }));
+    const fork = OfflineGroup.ofMember<unknown>(empty, Object.assign(new Machine(), { quorumkitCommandsFor: () => 6 }));
     const command = { kind: 'version', version: 6 };
     fork.apply(command, 6);
 

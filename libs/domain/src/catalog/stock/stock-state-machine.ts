@@ -11,7 +11,7 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
   readonly ledger = new StockLedger();
   readonly commands: number = logVersionMax;
   /** @internal */
-  readonly commandsFor = logVersionFor;
+  readonly quorumkitCommandsFor = logVersionFor;
   private readonly changes = new Subject<void>();
   private cachedDigest: string | undefined;
 

@@ -16,7 +16,7 @@ export class OrderStateMachine implements StateMachine<OrderCommand, OrderComman
   readonly ledger = new OrderLedger();
   readonly commands: number = logVersionMax;
   /** @internal */
-  readonly commandsFor = logVersionFor;
+  readonly quorumkitCommandsFor = logVersionFor;
   private readonly changes = new Subject<LedgerChange>();
 
   /**

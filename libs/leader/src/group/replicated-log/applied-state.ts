@@ -188,7 +188,10 @@ export class AppliedState {
 
   private stopAtLater(index: number, needs: number): void {
     if (needs === 0) return;
-    const commands = Math.min(commandsOf(this.stateMachine), this.stateMachine.commandsFor?.(needs) ?? Infinity);
+    const commands = Math.min(
+      commandsOf(this.stateMachine),
+      this.stateMachine.quorumkitCommandsFor?.(needs) ?? Infinity,
+    );
     if (needs > commands) throw new LaterCommandError(index, needs, commands);
   }
 

@@ -115,8 +115,13 @@ export interface StateMachine<C = unknown, R = unknown> {
    * continuing with a state that differs from the others.
    */
   readonly commands?: number;
-  /** @internal Lowers `commands` for a command that needs this version, if the supported versions have a gap. */
-  commandsFor?(needs: number): number;
+  /**
+   * Lowers `commands` for a command that needs this version, if the supported versions have a gap. The prefix keeps an
+   * application's own method from being mistaken for this one.
+   *
+   * @internal
+   */
+  quorumkitCommandsFor?(needs: number): number;
   /**
    * Returns a digest of the state, which must be equal on members that have applied the same entries. `GET
    * /leader/status` shows it.
