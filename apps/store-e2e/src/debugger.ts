@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { WebSocket } from 'undici/index.js';
 import { until } from './store-under-test.js';
 
@@ -41,7 +41,9 @@ export class Debugger {
 
   /** Sets a breakpoint on the first line of the loaded TypeScript file that contains `text`. */
   async breakAt(file: string, text: string): Promise<void> {
-    const script = this.scripts.find(({ url }) => url.includes(`/${basename(file, '.ts')}.`));
+    const script = this.scripts.find(({ url }) =>
+      url.includes(`/${basename(dirname(file))}/${basename(file, '.ts')}.`),
+    );
     if (!script?.sourceMapURL) throw new Error(`The process has no source map for ${file}.`);
     const { scriptId, url, sourceMapURL, endLine } = script;
     const json = sourceMapURL.startsWith('data:')
