@@ -1,8 +1,11 @@
 // Recovers the command line of the npm process that runs this script. npm passes its options on only as environment
 // variables, which lack their order, most values and some options, but it writes the whole line to its log.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+
+/** npm starts a script within this time. An older log belongs to a running store, or to a command that was killed. */
+const startMsMax = 10_000;
 
 /**
  * @param {NodeJS.ProcessEnv} env
@@ -13,13 +16,15 @@ import { join } from 'node:path';
 export function npmCommandLine(env, args) {
   const folder = env.npm_config_logs_dir || join(env.npm_config_cache ?? '', '_logs');
   const title = withoutPasswords([env.npm_lifecycle_event, ...args].join(' ').trim());
-  const lines = new Set();
+  const candidates = [];
   for (const name of attempt(() => readdirSync(folder)) ?? []) {
     const log = attempt(() => readFileSync(join(folder, name), 'utf8')) ?? '';
     const field = (key) => new RegExp(`^\\d+ verbose ${key} (.*)`, 'm').exec(log)?.[1];
     if (field('exit') !== undefined || !withoutPasswords(field('title') ?? '').endsWith(` ${title}`)) continue;
-    lines.add(field('argv'));
+    candidates.push({ line: field('argv'), at: attempt(() => statSync(join(folder, name)).mtimeMs) ?? 0 });
   }
+  const newest = Math.max(...candidates.map(({ at }) => at));
+  const lines = new Set(candidates.filter(({ at }) => newest - at < startMsMax).map(({ line }) => line));
   if (lines.size !== 1) return undefined;
   // npm reads --ms as -m -s.
   const line = [...lines][0]?.replaceAll('"--message" "--loglevel" "silent"', '"--ms"');

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -74,15 +74,17 @@ describe('an npm script without -- before its options [needs a POSIX shell]', ()
   });
 
   it.each([
-    ['npm run client', 'npm run client --prob=0', { status: 0, received: '' }],
-    ['npm run client --prob=0', 'npm run client', { status: 2, received: undefined }],
-    ['npm run lab status --json', 'npm run lab status --json', { status: 2, received: undefined }],
-  ])('judges %s by its own options while %s is running', (line, other, expected) => {
+    ['npm run client', 'npm run client --prob=0', 0, { status: 0, received: '' }],
+    ['npm run client --prob=0', 'npm run client', 0, { status: 2, received: undefined }],
+    ['npm run lab status --json', 'npm run lab status --json', 0, { status: 2, received: undefined }],
+    ['npm start --datadir=x', 'npm start', 60, { status: 2, received: undefined }],
+  ])('judges %s by its own options while %s has run for %i s', (line, other, ageSeconds, expected) => {
     const logs = mkdtempSync(join(checkout, 'logs-'));
     run(`npm_config_logs_dir=${logs} ${other}`);
-    // This is the log of a command that started later, and has not ended.
+    // This is the log of a command that has not ended, and its name sorts last.
     const log = readFileSync(join(logs, readdirSync(logs)[0] as string), 'utf8');
     writeFileSync(join(logs, '9999-debug-0.log'), log.replace(/^\d+ verbose exit [^]*/m, ''));
+    utimesSync(join(logs, '9999-debug-0.log'), 0, Date.now() / 1000 - ageSeconds);
 
     expect(run(`npm_config_logs_dir=${logs} ${line}`)).toMatchObject(expected);
   });
