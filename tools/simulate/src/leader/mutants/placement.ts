@@ -157,7 +157,7 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     description: 'A leader that is slow to publish its jobs hands over to a member without them.',
     rule: 'The successor has read the leader’s jobs.',
     where: `group/placement/choose-successor`,
-    edits: [['group/placement/choose-successor.ts', 'view.hasJobs &&', 'false &&']],
+    edits: [['group/placement/choose-successor.ts', '!(view.hasJobs &&', '!(false &&']],
   },
   {
     name: 'successor-ignores-priority',
