@@ -115,6 +115,12 @@ describe('runFleet (the load-testing client) against a third-party implementatio
     expect(store.orders[0]).toMatchObject({ type: 'buy' });
   });
 
+  it.each(['number', 'id', 'transaction_number'])("takes a toy store's order number from %s", async (field) => {
+    store.afterOrder = () => void store.faults.push(ok({ transaction_number: 900, [field]: store.orders.length - 1 }));
+
+    expect(withStatus(await shop({ clients: 2 }), 'passed')).toHaveLength(5);
+  });
+
   it('reports failed requirements for a store that shows the same stock forever and sells without a limit', async () => {
     Object.assign(store, { shownStock: 1_000_000, checksStock: false });
 

@@ -25,7 +25,12 @@ type Failure = Extract<Awaited<ReturnType<ShopperApi['product']>>, { kind: 'abse
 
 const nameFields = ['name', 'product_name', 'productName', 'product', 'toy'];
 const quantityFields = ['quantity', 'stock', 'qty'];
-const numberFields = ['order_number', 'transaction_number', 'orderNumber', 'number', 'order_id', 'orderId', 'id'];
+const orderNumberFields = ['order_number', 'orderNumber', 'number', 'order_id', 'orderId', 'id'];
+/** A toy store may also have a `transaction_number` that identifies something else, such as the payment. */
+const numberFields = {
+  toys: [...orderNumberFields, 'transaction_number'],
+  stocks: ['transaction_number', ...orderNumberFields],
+};
 /** HTTP statuses that mean the request itself was unacceptable, not that a toy is unknown or out of stock. */
 const protocolErrors: ReadonlySet<number> = new Set([401, 405, 411, 415]);
 /** Statuses with which a store declines to process a request for now. */
@@ -89,7 +94,7 @@ export class AssignmentStore implements ShopperApi {
     if (status === 408) return { kind: 'outcome_unknown', detail };
     if (status === 429) return { kind: 'overloaded', detail };
     if (isRejection(status)) return { kind: 'insufficient_stock', detail };
-    const orderNumber = response.isSuccess ? integerMember(response.payload, numberFields) : undefined;
+    const orderNumber = response.isSuccess ? integerMember(response.payload, numberFields[this.form]) : undefined;
     if (orderNumber === undefined) throw unusable(request, response, 'an integer "order_number"');
     // Some stores signal a rejection with the number -1.
     if (orderNumber < 0) return { kind: 'insufficient_stock', detail };
@@ -107,7 +112,7 @@ export class AssignmentStore implements ShopperApi {
     if (name === undefined || quantity === undefined) throw unusable(request, response, '"name" and "quantity"');
     const ordered = this.spellings.get(number);
     const order = {
-      number: integerMember(payload, numberFields) ?? number,
+      number: integerMember(payload, numberFields[this.form]) ?? number,
       name: ordered?.toLowerCase() === name.toLowerCase() ? ordered : name,
       quantity,
     };
