@@ -14,7 +14,29 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
-import { from, map, Observable, retry, tap, toArray } from 'rxjs';
+import {
+  BehaviorSubject,
+  catchError,
+  concat,
+  EMPTY,
+  first,
+  from,
+  identity,
+  ignoreElements,
+  interval,
+  map,
+  Observable,
+  of,
+  range,
+  retry,
+  Subject,
+  take,
+  takeUntil,
+  tap,
+  throwError,
+  timer,
+  toArray,
+} from 'rxjs';
 
 import * as library from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
@@ -30,6 +52,13 @@ type Request = {
   paging: { total?: number };
 };
 type Handler = (request: Request) => unknown;
+type Operator = (values: Observable<unknown>) => Observable<unknown>;
+
+const forbidden = throwError(() => new ForbiddenException());
+
+const collecting = (operator: Operator): NestInterceptor => ({
+  intercept: (_, next) => next.handle().pipe(operator, toArray()),
+});
 
 const changing = (change: (request: Request) => unknown): NestInterceptor => ({
   intercept: (context, next) => (change(context.switchToHttp().getRequest()), next.handle()),
@@ -206,11 +235,56 @@ function toys({
       expect(await get('guest')).toBe('guest');
     });
 
-    it.each([[[]], [[1]], [[1, 2, 3]]])('receive all values of an observable on hits: %j', async (values) => {
-      const collecting: NestInterceptor = { intercept: (_, next) => next.handle().pipe(toArray()) };
-      const { get, warm } = await start([toys({ onClass: [collecting], handler: () => from(values) })]);
+    it.each<[string, Handler]>([
+      ['of', () => of(1)],
+      ['a promise', () => from(bed.read('select price from toys').then(() => 1))],
+      ['an async method', async () => timer(1).pipe(map(() => 1))],
+      ['first', () => new BehaviorSubject(1).pipe(first())],
+    ])('receive the only value of an observable from %s on hits', async (_, handler) => {
+      const { get, warm, warnings } = await start([toys({ onClass: [collecting(identity)], handler })]);
 
-      expect([await get(), await warm().then(() => get())]).toEqual([`[${values}]`, `[${values}] hit`]);
+      expect([await get(), await warm().then(() => get()), warnings]).toEqual(['[1]', '[1] hit', []]);
+    });
+
+    it.each<[string, Observable<unknown>, Operator, string]>([
+      ['is empty', EMPTY, identity, '[]'],
+      ['has several values', of(1, 2, 3), identity, '[1,2,3]'],
+      ['completes later', concat(of(1), timer(1).pipe(ignoreElements())), identity, '[1]'],
+      ['stays open', new BehaviorSubject(1), first(), '[1]'],
+      ['is endless', interval(1), take(3), '[0,1,2]'],
+      ['is synchronous and long', range(0, 1e6), take(3), '[0,1,2]'],
+      ['fails after a value', concat(of(1), forbidden), catchError(() => of(0)), '[1,0]'],
+      ['fails later', concat(of(1), timer(1), forbidden), identity, '403'],
+      ['has versions', of(library.versioned(1, undefined), library.versioned(2, undefined)), identity, '[1,2]'],
+      ['ends with an absence', of(1, absent()), identity, '404'],
+    ])('receive an observable that %s as without the cache', async (_, values, operator, expected) => {
+      let [open, emitted] = [0, 0];
+      const handler = () =>
+        values.pipe(tap({ subscribe: () => open++, next: () => emitted++, finalize: () => open-- }));
+      const { get, warnings } = await start([toys({ onClass: [collecting(operator)], handler })]);
+
+      const bodies = [await get(), ...(await Promise.all([get(), get(), get()]))];
+
+      expect([bodies, open]).toEqual([Array(4).fill(expected), 0]);
+      expect(emitted).toBeLessThanOrEqual(4 * 3);
+      expect(warnings).toEqual([expect.stringMatching(/observable.*@UseInterceptors\(CacheInterceptor, /)]);
+    });
+
+    it('cancel the handler if they give up, and a request that waited for it runs its own', async () => {
+      const [deadline, upstream] = [new Subject<void>(), new Subject<number>()];
+      let requests = 0;
+      const impatient = collecting((values) => (requests++ === 0 ? values.pipe(takeUntil(deadline)) : values));
+      const handler: Handler = ({ headers }) => (headers['authorization'] === 'guest' ? upstream : of(1));
+      const { get, warm, cache, warnings } = await start([toys({ onClass: [impatient], handler })]);
+      const abandoned = get('guest');
+      await until(() => upstream.observed);
+      const waiting = get();
+      await until(() => cache.stats().collapsed > 0);
+
+      deadline.next();
+
+      expect([await abandoned, await waiting, upstream.observed, warnings]).toEqual(['[]', '[1]', false, []]);
+      await warm();
     });
 
     it.each([false, true])(

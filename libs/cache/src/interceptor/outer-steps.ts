@@ -36,6 +36,8 @@ interface BeforeInterceptors {
 export class OuterSteps {
   readonly scope: LoadScope;
   readonly approval: Approval = { waiting: [] };
+  /** Set if the interceptors no longer wait for this request's load. */
+  abandonedFor: 'body' | 'sent' | undefined;
   private sources: Sources | undefined;
   private inheritedTtlMs: number | undefined;
   private loaded: { readonly key: CacheKey; readonly entry: Entry<Payload> } | undefined;

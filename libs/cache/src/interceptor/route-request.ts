@@ -1,5 +1,5 @@
 import { NotFoundException, type CallHandler, type ExecutionContext, type HttpServer } from '@nestjs/common';
-import { lastValueFrom, map, mergeMap, tap, type Observable } from 'rxjs';
+import { lastValueFrom, map, tap, type Observable } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
@@ -19,10 +19,10 @@ import { postponedLookUps } from './automatic-interceptor.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { logBypass, logDecision } from './decision-log.js';
 import { declaredCacheControl } from './declared-headers.js';
-import { collectingEmissions, emissionsIn } from './emissions.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
+import { observeThrough } from './observed-handler.js';
 import { OuterSteps } from './outer-steps.js';
 import {
   bypassReasons,
@@ -215,6 +215,7 @@ export class RouteRequest implements Exchange {
     }
     logBypass(runtime, request, `${unshareableReasons[error.because]}.`);
     runtime.counters.bypasses += 1;
+    if (this.call.outerSteps?.abandonedFor !== undefined) return undefined;
     const isOwn = error.request === nodeRequestOf(request);
     if (this.isDetached && !(isOwn && this.record.hasBegun)) return lastValueFrom(this.passOn());
     if (this.record.isSent) return isOwn ? this.unwrap(error.result) : undefined;
@@ -256,17 +257,23 @@ export class RouteRequest implements Exchange {
       state: this.application.exposureOf(this.options, this.response) === 'value' ? this.state : undefined,
     });
     const call = new HandlerCall(this);
+    const abandon = (because: 'stream' | 'unsubscribed'): Error => {
+      if (because === 'stream') this.runtime.advice.streamingHandler(this.options, routeNameOf(this.options));
+      steps.abandonedFor = because === 'stream' ? 'body' : 'sent';
+      return new UnshareableResponse(steps.abandonedFor, nodeRequestOf(this.request), undefined);
+    };
     postponedLookUps.set(this.call.context, (handler) => {
       // This attempt has ended without reaching the handler, so the call belongs to a retry.
       if (steps.approval.isGiven !== undefined) return handler.handle();
       steps.reachedHandler();
-      return serve({ handle: () => handlerResult(this, collectingEmissions(handler)) }, steps).pipe(
-        mergeMap((each) => emissionsIn(call.unwrap(each))),
+      return observeThrough({ serve: (next) => serve(next, steps), abandon }, handlerResult(this, handler)).pipe(
+        map((each) => call.unwrap(each)),
       );
     });
     const setHeaders = (): void => {
       if (this.record.isSent) return;
       if (steps.hasDiscarded) this.output.describeUnshared('decorator');
+      else if (steps.abandonedFor === 'body') this.output.describeBypass('body');
       else this.output.setRouteHeaders();
     };
     return this.passOuterSteps(steps, call).pipe(tap({ next: setHeaders, error: setHeaders }));

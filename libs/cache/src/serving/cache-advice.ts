@@ -60,6 +60,14 @@ export class CacheAdvice {
       );
   }
 
+  streamingHandler(options: Route, route: string): void {
+    this.once(
+      `stream ${route}`,
+      `A response of ${route} was not cached, because the handler's observable did not emit one value and complete at once. ` +
+        `Reduce it to one value in the handler, for example with first() or toArray()${this.bindingHints.get(options) ?? ''}`,
+    );
+  }
+
   uncopyable(key: CacheKey, { message }: UncopyableError, options?: Route): void {
     const hint = this.bindingHints.get(options) ?? '';
     const collection = collectionOf(key);
