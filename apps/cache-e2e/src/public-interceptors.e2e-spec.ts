@@ -267,7 +267,28 @@ function toys({
 
       expect([bodies, open]).toEqual([Array(4).fill(expected), 0]);
       expect(emitted).toBeLessThanOrEqual(4 * 3);
-      expect(warnings).toEqual([expect.stringMatching(/observable.*@UseInterceptors\(CacheInterceptor, /)]);
+      expect(warnings).toEqual([
+        expect.stringMatching(/observable.*@UseInterceptors\(CacheInterceptor, .*safe only if/),
+      ]);
+    });
+
+    it('do not wait for one another after a stream, until the handler returns one value again', async () => {
+      const upstream = new Subject<number>();
+      let [values, subscriptions] = [of(1, 2) as Observable<number>, 0];
+      const { url, get, warm, cache } = await start([toys({ onClass: [collecting(first())], handler: () => values })]);
+      await get();
+      values = upstream.pipe(tap({ subscribe: () => subscriptions++ }));
+      const responses = Promise.all([get(), fetch(`${url}/toys/tux`)]);
+      await until(() => subscriptions + cache.stats().collapsed === 2);
+
+      upstream.next(3);
+      upstream.complete();
+
+      const [body, other] = await responses;
+      expect([body, await other.text()]).toEqual(['[3]', '[3]']);
+      expect(other.headers.get('cache-status')).toContain('fwd=bypass');
+      values = of(4);
+      await warm();
     });
 
     it('cancel the handler if they give up, and a request that waited for it runs its own', async () => {

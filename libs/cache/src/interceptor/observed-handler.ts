@@ -2,7 +2,7 @@ import type { CallHandler } from '@nestjs/common';
 import { Observable, Subscription, type Subscriber } from 'rxjs';
 
 /** A lookup between a route's interceptors and its handler. */
-interface InnerLookUp {
+export interface InnerLookUp {
   serve(handler: CallHandler): Observable<unknown>;
   /** Returns the error that ends the load, because the result is a stream or the interceptors no longer want it. */
   abandon(because: 'stream' | 'unsubscribed'): Error;

@@ -36,7 +36,7 @@ interface BeforeInterceptors {
 export class OuterSteps {
   readonly scope: LoadScope;
   readonly approval: Approval = { waiting: [] };
-  /** Set if the interceptors no longer wait for this request's load. */
+  /** Set if the interceptors do not wait for the result of a lookup. */
   abandonedFor: 'body' | 'sent' | undefined;
   private sources: Sources | undefined;
   private inheritedTtlMs: number | undefined;

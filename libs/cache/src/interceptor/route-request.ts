@@ -22,7 +22,7 @@ import { declaredCacheControl } from './declared-headers.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
-import { observeThrough } from './observed-handler.js';
+import { observeThrough, type InnerLookUp } from './observed-handler.js';
 import { OuterSteps } from './outer-steps.js';
 import {
   bypassReasons,
@@ -50,6 +50,9 @@ const passedOn = Symbol('passed on');
  * or a header before it threw, or the error responds to the request itself.
  */
 const errorOwners = new WeakMap<object, RouteRequest>();
+
+/** The routes whose last result was a stream. Their requests must not wait for a load that they cannot share. */
+const streamingRoutes = new WeakSet<CachedOptions>();
 
 /** The arguments of one call of the interceptor, and its route. */
 export interface InterceptedCall extends Route {
@@ -257,18 +260,11 @@ export class RouteRequest implements Exchange {
       state: this.application.exposureOf(this.options, this.response) === 'value' ? this.state : undefined,
     });
     const call = new HandlerCall(this);
-    const abandon = (because: 'stream' | 'unsubscribed'): Error => {
-      if (because === 'stream') this.runtime.advice.streamingHandler(this.options, routeNameOf(this.options));
-      steps.abandonedFor = because === 'stream' ? 'body' : 'sent';
-      return new UnshareableResponse(steps.abandonedFor, nodeRequestOf(this.request), undefined);
-    };
     postponedLookUps.set(this.call.context, (handler) => {
       // This attempt has ended without reaching the handler, so the call belongs to a retry.
       if (steps.approval.isGiven !== undefined) return handler.handle();
       steps.reachedHandler();
-      return observeThrough({ serve: (next) => serve(next, steps), abandon }, handlerResult(this, handler)).pipe(
-        map((each) => call.unwrap(each)),
-      );
+      return this.observeHandler(handler, steps, serve).pipe(map((each) => call.unwrap(each)));
     });
     const setHeaders = (): void => {
       if (this.record.isSent) return;
@@ -277,6 +273,28 @@ export class RouteRequest implements Exchange {
       else this.output.setRouteHeaders();
     };
     return this.passOuterSteps(steps, call).pipe(tap({ next: setHeaders, error: setHeaders }));
+  }
+
+  private observeHandler(handler: CallHandler, steps: OuterSteps, serve: ServeInside): Observable<unknown> {
+    const { runtime, request, options } = this;
+    const lookUp: InnerLookUp = {
+      serve: (next) => {
+        if (!streamingRoutes.has(options)) return serve(next, steps);
+        logBypass(runtime, request, `${unshareableReasons.body}.`);
+        runtime.counters.bypasses += 1;
+        steps.abandonedFor = 'body';
+        return next.handle().pipe(tap(() => streamingRoutes.delete(options)));
+      },
+      abandon: (because) => {
+        if (because === 'stream') {
+          streamingRoutes.add(options);
+          runtime.advice.streamingHandler(options, routeNameOf(options));
+        }
+        steps.abandonedFor = because === 'stream' ? 'body' : 'sent';
+        return new UnshareableResponse(steps.abandonedFor, nodeRequestOf(request), undefined);
+      },
+    };
+    return observeThrough(lookUp, handlerResult(this, handler));
   }
 
   private passOuterSteps(steps: OuterSteps, call: HandlerCall): Observable<unknown> {
