@@ -8,7 +8,7 @@ const path = { lengthMax: 4096 };
  */
 export const engineFields = {
   /**
-   * The [PostgreSQL or etcd server](docs/store/deploy.md#on-postgresql-or-etcd) that stores the log. Without it, the
+   * The [PostgreSQL or etcd server](docs/store/database.md) that stores the log. Without it, the
    * log is in the data folder.
    *
    * The value has the form `postgres://user:password@host/database` or `etcd://host:2379,…`, and must be the same for

@@ -3,7 +3,7 @@ import { mutantsIn } from '@toystore/simulate/mutants/mutant';
 /** Deliberately injected bugs that the cache coherence test on real processes must detect as stale reads. */
 export const coherenceMutants = mutantsIn(
   'libs',
-  { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
+  { source: 'docs/cache/services.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
   [
     {
       name: 'apply-delete',

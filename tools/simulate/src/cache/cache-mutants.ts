@@ -10,7 +10,7 @@ export const cacheMutants: readonly Mutant[] = plantedBugs.map((bug) => ({
   ...(bug.alias !== undefined && { alias: bug.alias }),
   description: bug.description,
   rule: bug.rule,
-  source: 'docs/cache/instances.md#invalidation-by-another-service',
+  source: 'docs/cache/services.md#invalidation-by-another-service',
   file: `libs/cache/src/${fileOf(bug)}`,
   breaks: guaranteeOf(bug),
   ...(bug.model === 'ledger' && { where: 'ledger' }),

@@ -10,7 +10,7 @@ const readThrough = 'serving/read-through.js';
 /** Planted bugs in the modules that execute the decisions of the cache's core. */
 const wiring = mutantsIn(
   'libs/cache/dist',
-  { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
+  { source: 'docs/cache/services.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
   [
     {
       name: 'starts the lease when the lease renewer receives the response',
