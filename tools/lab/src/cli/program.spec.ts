@@ -346,12 +346,14 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
   });
 
   it.each([
-    [5, 'Rollback needs a backup: the logs have version 5'],
+    [100, 'Rollback to 0.6.0 or an older release needs a backup: the logs have version 100'],
+    [6, 'Rollback to 0.6.0 or an older release needs a backup: the logs have version 6'],
+    [5, 'Rollback is possible to each release from 0.6.0 down to 0.2.0. Older releases need a backup'],
     [3, 'Rollback is possible to 0.1.2, but not to older releases. A rollback discards order costs'],
     [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
     [0, 'Rollback is possible to every earlier release.'],
   ])(
-    'shows the rollback options in the status output only for a store that was upgraded from an earlier release (log version %s)',
+    'shows the rollback options in the status output only if a release before 0.2.0 has stored orders (log version %s)',
     async (logVersion, line) => {
       const services = [{ logVersion: null }, { logVersion }].map((known) => ({
         ...unobserved,

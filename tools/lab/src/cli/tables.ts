@@ -1,4 +1,4 @@
-import { logVersionMin } from '@toystore/contracts';
+import { logVersionMin, logVersionWithCorrections } from '@toystore/contracts';
 import Table from 'cli-table3';
 import { counted } from '../counted.js';
 import type { CutReport } from '../network/fault-network.js';
@@ -84,8 +84,10 @@ function rollbackLines(services: StatusReport['services']): readonly string[] {
   if (known.length === 0) return [];
   const version = Math.max(...known);
   if (version < logVersionMin) return ['Rollback is possible to every earlier release.'];
+  const reason = `the logs have version ${version} (docs/upgrading.md)`;
+  if (version > logVersionWithCorrections) return [`Rollback to 0.6.0 or an older release needs a backup: ${reason}.`];
   if (version > logVersionOf012)
-    return [`Rollback needs a backup: the logs have version ${version} (docs/upgrading.md).`];
+    return [`Rollback is possible to each release from 0.6.0 down to 0.2.0. Older releases need a backup: ${reason}.`];
   const releases = version === logVersionMin ? '0.1.2 or 0.1.1' : '0.1.2';
   return [
     `Rollback is possible to ${releases}, but not to older releases. A rollback discards order costs. After the first toys set or toys remove, it needs a backup (docs/upgrading.md).`,
