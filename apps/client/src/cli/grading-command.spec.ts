@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { orderQuantityMax } from '../plan/session-plan.js';
 import { clientProgram } from './program.js';
 
-const manual = readFileSync(new URL('../../../../docs/teaching/grading.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../../../docs/teaching/stores.md', import.meta.url), 'utf8');
 
 describe('the grading command in the manual', () => {
   it('orders about twice a second, and less than the initial stock of 100 items per toy', async () => {

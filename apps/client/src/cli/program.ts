@@ -41,6 +41,42 @@ missing cost or a rejected order is not. Only one run at a time may use an --out
 The first Ctrl-C stops the shoppers and checks their orders for at most 5 s. A second one ends the
 program.
 
+Restocks:
+  A restock can look like a stale read or like overselling. The more precisely --restock describes
+  your rule, the more violations the client can detect. The client assumes the following:
+
+  A level  A toy is refilled to that level, such as 100, and only when its stock is 0.
+  never    The stock never increases. This is the default for a stock-trading store (GET /stocks).
+  Omitted  A toy is refilled to an unknown level when it runs out.
+  any      The stock can increase at any time.
+
+  Without the option, the client also tolerates refills to a toy's highest stock, either when fewer
+  than 5 are left or at most once a second. If such a periodic refill could explain the suspicious
+  reads, fresh-stock is not checked. Any other rule, such as adding 10 items every second, needs
+  "any". The client then detects only a negative stock and the acceptance of its oversized order.
+
+What the client sends to another implementation of the store (docs/teaching/stores.md):
+  The client first requests the toy no-such-toy, to recognize this project's store. Without --toys,
+  it needs GET /products. If the stock looks wrong, it looks up order numbers that it did not
+  receive, to detect another client's orders. If lookups fail, it may order single items, to
+  distinguish lost orders from a missing route or an outage. At the end, it sends an oversized order
+  of about a billion items, which your store must reject.
+
+  After a timeout, a broken connection, 408 or 5xx, an order's outcome is unknown. The report counts
+  it as open (orders.unknown in JSON), which is not a failure. The client resends it only if you
+  pass --idempotency-keys, under the same Idempotency-Key header. It retries failed queries, refused
+  connections and status 429 up to three times.
+
+The client accepts these variations:
+  - Any 2xx status means success. The "data" envelope and keep-alive are optional.
+  - Numbers may be strings. Order numbers must be non-negative integers, and may have gaps.
+  - "quantity" may be named "stock" or "qty". "order_number" may be named "orderNumber", "number",
+    "order_id", "orderId", "id" or "transaction_number".
+  - An order may be rejected with a negative order number, or with any 4xx status except 401, 405,
+    408, 411, 415 and 429.
+  - An error may have status 200 if its body has an "error" member, whose "code" then counts as the
+    status.
+
 Exit codes:
   0         Every acknowledged order matches its record, and no requirement failed.
   1         An order does not match its record or has no outcome after retries with its key,

@@ -27,7 +27,9 @@ reads the same file, leave out "export" and comments after values.`;
 
 const commandNotes: Readonly<Record<string, string>> = {
   status: `With --check, the exit code is 0 if orders are accepted through at least one frontend, and 1 if they
-are refused, if that cannot be determined, or if no store is running.
+are refused, if that cannot be determined, or if no store is running. A stopped replica alone does
+not fail the check. The check places no order and reports what the processes know, so it shows a
+partition after a few seconds, and a full disk after the first failed write.
 
 With --env, a process is running, silent (unreachable from this machine) or rejected. Its
 "rejection" is wrong-secret, wrong-address (a process with another id has this address) or
@@ -39,8 +41,9 @@ JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state",
 "term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle",
 "groupId"}],"cut"}
 It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
-determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
-write its log has "storage": full, or missing if its files were deleted, moved or replaced.
+determine that, and "hasEarlierRelease", which is true if a release before 0.2.0 has stored orders.
+Only then does the table say to which releases you can roll back. A process that cannot write its
+log has "storage": full, or missing if its files were deleted, moved or replaced.
 "slow":[{"name","roundTripMs","to"}] lists the members whose round trips take 100 ms or more.
 A frontend has "reachesLeader", and its "obstacle" lists its failing checks. A member has "sharesLog"
 on PostgreSQL or etcd, and "origin" between an import and joining its group.
@@ -139,6 +142,23 @@ Empty rows are ignored, and a last row that looks like a total is rejected. Unle
 only the columns name, quantity and price, HTML entities in names are decoded and a negative stock
 becomes 0.
 
+The store keeps selling during an import. The catalog parses one list at a time in a worker thread,
+and rejects a list that takes more than 45 s or exceeds the heap limit.
+
+Every import reports the columns that it used and ignored, and the rows that it skipped or adjusted.
+It warns of free toys, and of a new Tux alongside tux, because those are two toys. The catalog saves
+the report of its first start as first-import.json.
+
+Exports of shop systems:
+  The import recognizes the layouts of Shopify, WooCommerce, Wix, Squarespace, Square, BigCommerce,
+  Magento, PrestaShop, Etsy, Loyverse and Odoo. Other systems and languages usually need a few
+  options. That support is based on short sample lists rather than exports from live shops.
+  - Drafts and hidden, archived or disabled products are skipped, and so are bundles without stock
+    of their own. An unknown status stops the import.
+  - A product that is in stock without a count needs --default-quantity. One that is marked as out
+    of stock gets 0.
+  - The start and end dates of a sale are not evaluated.
+
 Over HTTP, the options are query parameters of the catalog's POST /toys/imports, such as
 ?apply=true&ignore=Notes, with up to 4,000 characters.
 
@@ -148,6 +168,21 @@ JSON output: {"applied","added","repriced","unchanged","unlisted","reading"}
 that differs.`,
 
   'toys export': `The file - is standard output. With npm run, add --silent before lab.
+
+Files for spreadsheets:
+  Exported lists, catalog.csv, orders.csv and the client's order files are comma-separated UTF-8
+  with a byte-order mark. Text that looks like a formula is written after an apostrophe. In exported
+  lists and catalog.csv, a name that looks like a number, date or truth value is written after a
+  tab. An import removes both, so you can edit a list and save it as "CSV UTF-8".
+
+  Dates and truth values are recognized in English, German, French, Spanish, Italian, Portuguese and
+  Dutch. If your spreadsheet uses another language, check with toys import --dry-run that the import
+  adds no unexpected toy. If Excel shows a single column, open the file with Data > From Text/CSV
+  and choose the comma.
+
+  Order files have no tabs, so a spreadsheet displays the name 007 as 7 unless you import the column
+  as text. Never save over an order file, because the store and the client append to it. In your own
+  scripts, skip the byte-order mark, and trim the names of a toy list.
 
 JSON output: {"file"}`,
 

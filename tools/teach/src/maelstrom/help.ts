@@ -1,5 +1,28 @@
 /** The text that follows the options in `maelstrom --help`. */
 export const maelstromHelp = `
+The protocol:
+  A node reads one JSON message per line from stdin, writes its messages to
+  stdout, and logs to stderr:
+
+  {"src":"c3","dest":"n0","body":{"type":"read","key":7,"msg_id":1}}
+  {"src":"n0","dest":"c3","body":{"type":"read_ok","value":4,"in_reply_to":1}}
+
+  Request                      Response
+  init with node_id, node_ids  init_ok; this request is always the first
+  read with key                read_ok with value, or error 20 for a missing key
+  write with key, value        write_ok
+  cas with key, from, to       cas_ok, error 20, or error 22 if the value is not
+                               the one in from
+
+  Only src and msg_id together identify a request. Messages between nodes may
+  have any body. A node may forward a request with the client still in src, and
+  any node may respond.
+
+  After the error codes 1, 10, 11, 12, 14, 21 and 30, the operation must never
+  take effect. After an unlisted code or no response, it may take effect at any
+  later time. Unlike Maelstrom, the checker treats 20 and 22 as observations of
+  the key, so report contention with 11 or 30.
+
 A schedule (the only workload is lin-kv, with three clients per node):
   1. The nodes n0, n1, ... start and respond to init. They may contact services
      and peers before that, and receive client requests only afterwards.

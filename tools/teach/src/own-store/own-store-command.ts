@@ -22,6 +22,13 @@ const help = `
 Checks:
 ${names.map((name) => `  ${name.padEnd(25)}${ownStoreGuarantees[name]}`).join('\n')}
 
+The catalog starts first, then the replicas, and then the frontend; the checker waits for each to
+listen. A replica restarts with the same command, and then has a tenth of --timeout to rejoin, but
+at least 3 s.
+
+The JSON output has "passed" (no check failed), "score", and "checks", each with its "name", "rule",
+"result", "detail" and "evidence".
+
 Exit codes:
   0  No check failed.
   1  A check failed, or the store did not start.
@@ -29,7 +36,7 @@ Exit codes:
 
 export function define(command: Command): void {
   command
-    .argument('<file>', "a JSON file with the store's URL, items and commands (docs/teaching/grading.md)")
+    .argument('<file>', "a JSON file with the store's URL, items and commands (docs/teaching/stores.md)")
     .addOption(new Option('--check <name>', 'run only this check').choices(names))
     .option(
       '--timeout <seconds>',

@@ -52,7 +52,7 @@ export function readStoreFile(file: string): StoreFile {
     return { ...values, folder: dirname(file) };
   } catch (error) {
     throw new UsageError(
-      `Cannot use ${file}: ${(error as Error).message}. Nothing was run. docs/teaching/grading.md describes this JSON file.`,
+      `Cannot use ${file}: ${(error as Error).message}. Nothing was run. docs/teaching/stores.md describes this JSON file.`,
     );
   }
 }
