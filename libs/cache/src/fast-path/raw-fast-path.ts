@@ -43,9 +43,10 @@ export interface RawFastRoute {
  * Creates a function that serves the cache hits of one route in front of the framework. This is the fastest way to
  * serve a hit. Call the function in the `request` handler of the HTTP server, for example in a Fastify `serverFactory`.
  *
- * A hit skips routing, middleware, hooks, guards and the request log, so use this function only for routes that every
- * client may read. It serves nothing from a cache that follows a database, because it cannot wait for a poll,
- * and nothing for a route whose method a decorator above `@Cached` wraps.
+ * A hit skips routing, middleware, hooks, serializers, guards and the request log, so use this function only for routes
+ * that every client may read. It does not check for middleware, hooks or serializers. It serves nothing from a cache
+ * that follows a database, because it cannot wait for a poll, and nothing for a route whose method a decorator above
+ * `@Cached` wraps.
  *
  * @example
  * ```ts

@@ -45,8 +45,9 @@ export interface InstanceOptions {
    * invalidates the keys of a crashed instance's writes again after this time. The value must be equal on all
    * instances. The range is 2,000 to 600,000, and the default is 10,000.
    *
-   * Set it to one second more than the database's statement timeout. A later commit becomes visible only when the entry
-   * expires. A new leader empties all caches once more after this time.
+   * Set it to one second more than the database's statement timeout, so that the database finishes the commit of a
+   * crashed client within this time. A later commit becomes visible only when the entry expires. A new leader empties
+   * all caches once more after this time.
    */
   readonly changeMs?: number;
 }

@@ -50,6 +50,8 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - On Express, the setting `json replacer`, `json spaces` or `json escape`.
  * - On Fastify, a `preSerialization` or `onSend` hook, a response schema or a custom serializer.
  *
+ * On Fastify, register `@fastify/etag` to give those routes an `ETag`.
+ *
  * An exception from the handler is never cached. Neither is a response that has any of the following:
  *
  * - A cookie that the handler set, or a change to `request.session`.
@@ -58,7 +60,8 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
  * - Values that the handler left for a template or other code that receives the result after this interceptor. The cache
  *   inspects the request, `res.locals`, the string keys of nestjs-cls, the store of an `AsyncLocalStorage` that is a
- *   provider, and the properties of request-scoped providers that an interceptor injects. See `ignoreLocals`.
+ *   provider, and the properties of request-scoped providers that an interceptor injects. It logs a warning that names
+ *   the value. If no response depends on the value, list it in the module's option `ignoreLocals`.
  * - Headers that were sent before the handler returned, by the handler itself or after a timeout.
  * - An empty body, if the method is HEAD.
  *

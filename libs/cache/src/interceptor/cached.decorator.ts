@@ -116,7 +116,9 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * that requires a newer version, or while the cache has no valid lease. Default: 0.
    *
    * While a followed database is unreachable, the route serves its last entry if the handler fails, and that entry may
-   * be stale.
+   * be stale, because the cache cannot tell whether it is current.
+   *
+   * With this option and with `staleWhileRevalidateMs`, a request receives only an expired entry for its own headers.
    */
   readonly staleIfErrorMs?: number;
   /**

@@ -99,7 +99,7 @@ describe.each([
     for (const path of ['/orders', '/orders', '/drafts']) await get(path, { authorization: 'no-id' });
 
     expect(logged).toEqual([
-      expect.stringMatching(/Pages\.orders was not cached.*One entry per user/),
+      expect.stringMatching(/Pages\.orders was not cached.*"One entry per user" in docs\/cache\/users\.md/),
       expect.stringContaining('Pages.drafts was not cached'),
     ]);
   });

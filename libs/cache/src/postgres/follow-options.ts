@@ -9,7 +9,7 @@ export interface FollowPostgresOptions extends TableSelection {
    * own the tables. If it does not, run `installSql()` in a migration instead. The default is `false`.
    *
    * The role must also be allowed to create a schema, unless an administrator has run
-   * `CREATE SCHEMA quorumkit_cache AUTHORIZATION app`, where `app` is the role.
+   * `CREATE SCHEMA quorumkit_cache AUTHORIZATION app`, where `app` is the role. It needs no superuser rights.
    *
    * Instances may start together. They add triggers to new tables, restore a trigger that was dropped or disabled, and
    * upgrade an older installation, one table per transaction. They install nothing while `pg_restore` or `psql` is

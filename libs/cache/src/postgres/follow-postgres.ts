@@ -19,6 +19,7 @@ import type { TableSelection } from './sql/table-selection.js';
  *
  * **Dependencies.** An entry depends on the declared tables, on those that the cache detects, and on all that earlier
  * requests for its route have read. A request that writes is not cached, even if the handler does not await the write.
+ * If one bundle contains the cache and `pg`, every entry without declared tables depends on all watched tables.
  *
  * **Writes.** A statement that changes no row invalidates nothing. In a transaction that has already written or locked
  * other rows, it may still count as a write in three cases: the table has partitions or child tables, the connection
@@ -30,6 +31,9 @@ import type { TableSelection } from './sql/table-selection.js';
  * empties the cache, as does `TRUNCATE`. Temporary tables and indexes on their own do not. An instance also empties its
  * cache after a lost connection, a restart or failover of the server, a restore, or a pause during which the log was
  * trimmed twice.
+ *
+ * **The change log.** Each transaction adds one row to the change log, and uses one more transaction ID, for each table
+ * that it writes.
  *
  * **Trimming.** Running instances delete rows of the change log after 10 to 30 s. PostgreSQL cannot vacuum them while
  * an older transaction stays open, so the table's file grows until that transaction ends.
@@ -49,7 +53,7 @@ import type { TableSelection } from './sql/table-selection.js';
  *
  * **Pausing.** The cache pauses a route whose hit rate is below one half. It tries again after 10 s, and doubles that
  * time up to 5 minutes. It judges a route only after 5 s, and after 200 of its entries have been removed or could not
- * be stored, so a cold start does not pause it.
+ * be stored, so a cold start does not pause it. The log names the table or header that is responsible.
  *
  * **Inputs other than tables.** Unless a route or a `wrap` collection sets its own `ttlMs`, the first hit on an entry
  * that is 5 s old is compared with a new load. That is repeated whenever another 5 s and 10 hits have passed. The

@@ -20,6 +20,9 @@ export interface CachePublisherOptions {
    * The time for which a subscriber may serve cached entries without contact with this service. It also bounds how long
    * a mutation waits for an unreachable subscriber, which is at most `leaseMs + renewGuardMs`. The range is 100 to
    * 600,000, and the default is 2,000.
+   *
+   * A subscriber without a lease serves no hits. During a partition, writes wait only once for the unreachable
+   * subscriber's lease, which takes at most 2.25 s by default.
    */
   readonly leaseMs?: number;
   /**

@@ -158,7 +158,7 @@ export class CacheAdvice {
       `user ${route}`,
       `A request for the private route ${route} was not cached, because the route's user function returned no valid ID. ` +
         'Check that the function reads the property that your guard sets, such as request.user.sub. ' +
-        'If login is optional, return a fixed ID for requests without credentials: see "One entry per user" in docs/cache/usage.md',
+        'If login is optional, return a fixed ID for requests without credentials: see "One entry per user" in docs/cache/users.md',
     );
   }
 

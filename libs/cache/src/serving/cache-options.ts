@@ -55,6 +55,9 @@ export interface KeepingOptions {
    * The fraction of hits, from 0 to 1, that the cache loads again and compares with the cached value. Use it to find
    * writes that fail to invalidate a key. Default: 0.
    *
+   * For a route, the comparison covers the status, the headers and the body. A 4xx error counts as a difference, and
+   * timing headers such as `Expires` do not.
+   *
    * If the values differ although nothing was invalidated, the cache logs an error, removes the entry, counts the
    * mismatch and calls `onMismatch`. The request still receives the cached response. A verified hit takes as long as a
    * miss. A response that changes without a write, such as one that contains the current time, is reported too.
