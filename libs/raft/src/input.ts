@@ -19,7 +19,10 @@ export type Input =
   | { readonly kind: 'tick' }
   /** Delivers a message from a peer, which the driver must have authenticated. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
-  /** Reports that the batch with this `sequence` is durable, which implies that all earlier batches are durable. */
+  /**
+   * Reports that the batch with this `sequence` is durable, which implies that all earlier batches are durable. The
+   * commit rule counts only entries that are on disk.
+   */
   | { readonly kind: 'persisted'; readonly sequence: number }
   /**
    * Proposes commands, which the leader appends in order. The driver chooses each `id`, and must not reuse it in the
@@ -80,6 +83,9 @@ export type Input =
    * Provides the contents of the state machine after it has applied all entries up to and including `index`. The index
    * must not exceed that of the last entry returned in `committed`. The step's `persist` batch passes the snapshot to
    * the log store, which then discards the log up to and including `index`.
+   *
+   * If `data` refers to files that are stored elsewhere, a follower's driver must fetch them before it passes the
+   * leader's snapshot to `step`.
    */
   | { readonly kind: 'snapshotTaken'; readonly index: LogIndex; readonly data: Uint8Array };
 

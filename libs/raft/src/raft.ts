@@ -186,7 +186,8 @@ export function progressOf(raft: Raft): readonly PeerProgress[] {
  * undefined if no transfer is due. The call does not change the replica.
  *
  * A driver that sets `driverHandsOver` calls this function about once per heartbeat interval. If a transfer is due, the
- * driver stops its leader-only work and then passes the input `transferLeadership`.
+ * driver stops its leader-only work and then passes `{ kind: 'transferLeadership', target, reason }` to `step`. To
+ * decline the transfer, it passes the input `postponeTakeover` instead.
  *
  * The core considers only voters that are in contact with the leader and have not lost their storage. The successor
  * depends on the reason:
