@@ -1,4 +1,5 @@
-# An application with @quorumkit/leader whose three members store the log on their own volumes. See ../leader/deploy.md.
+# An application with @quorumkit/leader whose three members store the log on their own volumes.
+# See ../leader/hosting.md#kubernetes.
 apiVersion: v1
 kind: Service
 metadata: { name: app }

@@ -1,4 +1,5 @@
-# An application with @quorumkit/leader whose log is on PostgreSQL. See ../leader/deploy.md.
+# An application with @quorumkit/leader whose log is on PostgreSQL.
+# See ../leader/hosting.md#kubernetes.
 apiVersion: v1
 kind: Service
 metadata: { name: app }

@@ -1,8 +1,12 @@
+# Alerts for the jobs of @quorumkit/leader. See docs/leader/managing-jobs.md#errors-and-alerts.
+# If a label other than `cluster` or `namespace` separates your environments, add it to each `by` list.
 groups:
   - name: leader-jobs
     rules:
       - alert: JobFailed
         # Only the leader's value counts, because a partitioned instance has an old copy.
+        # This rule can miss the failure of a job that runs more often than Prometheus scrapes.
+        # For such a job, alert on `increase(leader_job_runs_total{outcome="failed"}[15m])`.
         expr: max by (cluster, namespace, job, group, name) ((leader_job_failing unless leader_job_schedules_failing > 0) and ignoring (name) leader_serving == 1) == 1
         keep_firing_for: 5m
         annotations:
@@ -53,7 +57,8 @@ groups:
           summary: Leaders of group {{ $labels.group }} keep stepping down. leader_step_downs_total has the reasons.
 
       - alert: JobOverdue
-        # One for each job that matters. Also fires when it hangs or is paused, or no instance is up.
+        # Copy this rule for each job that matters. It fires for a new job until the first success.
+        # It also fires when the job hangs or is paused, or when no instance is up.
         expr: absent(time() - leader_job_last_success_timestamp_seconds{name="nightly"} < 26 * 3600)
         for: 10m
         labels: { name: nightly }

@@ -46,6 +46,9 @@ const timerSlackMs = 2;
  * - Concurrent callers share one probe.
  * - Nominations are rate-limited.
  *
+ * If you restore the group or replace it with a new one at the same addresses, the directory finds the new leader
+ * within a few seconds, without a restart.
+ *
  * The directory cannot guarantee that a member is still the leader when your request arrives. Use
  * {@link LeaderDirectory.call}, which retries after a leader change.
  *

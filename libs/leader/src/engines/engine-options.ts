@@ -13,8 +13,10 @@ export interface EngineTimes {
    * when its lease expires. The default is 1000. On PostgreSQL, a group that only runs jobs has a default of 20000, or
    * 10000 through a connection pooler.
    *
-   * While the server is slow, a default lease grows to five times the duration of a commit, up to 30000. A lease that
-   * you set stays fixed, and must be longer than two commits.
+   * While the server is slow, a default lease grows to five times the duration of a commit, up to 30000. For example,
+   * commits of 2 s lengthen a lease of 1 s to 10 s, so the other instances wait up to 14 s for a hung leader. A sudden
+   * slowdown can cause an election before the lease has grown. A lease that you set stays fixed, and must be longer
+   * than two commits.
    *
    * A group only runs jobs if this instance has jobs or `lead: false`, and at startup has no state machine,
    * `@OnElected`, `@OnDeposed`, `@LeaderOnly`, `@ForwardToLeader` or `acrossInstances()`. If this option is set,

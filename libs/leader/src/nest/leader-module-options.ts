@@ -25,7 +25,65 @@ export interface ProcessOptions {
    * The registry in which metrics are registered, or `false` to disable them. Default: prom-client's default registry.
    * With `@prometheus-io/client`, pass its `register`.
    *
-   * The metrics are listed in `docs/leader/deploy.md`.
+   * Your application must expose the registry. Each metric has the labels `group` and `node`. On PostgreSQL and etcd,
+   * `node` changes with each start unless you give each instance its own `LEADER_NODE_ID`.
+   *
+   * - `leader_role`: 1 while this member is the leader.
+   * - `leader_serving`, `leader_in_office`: 1 while it is the [serving](docs/leader/leadership.md#hooks) leader.
+   * - `leader_term`: the current term.
+   * - `leader_changes_total`, `leader_elections_total`: leader changes seen, and elections started.
+   * - `leader_step_downs_total{reason}`: times that this member stopped leading.
+   * - `leader_proposals_total{outcome}`, `leader_proposals_waiting`: finished and pending proposals.
+   * - `leader_commit_latency_seconds`: the time from a proposal to its applied result.
+   * - `leader_commit_index`, `leader_applied_index`: the last committed and the last applied log index.
+   * - `leader_backlog_bytes`: bytes waiting for the disk or for `apply`, whichever is more.
+   * - `leader_log_fsync_seconds`, `leader_log_batch_entries`: the time to make a batch durable, and its size.
+   * - `leader_snapshot_seconds`: the time to encode a snapshot.
+   * - `leader_disk_full`, `leader_disk_free_bytes`: whether the log's disk is full, and its free space.
+   * - `leader_log_server_silent_seconds`: the time since the log on the server last advanced.
+   * - `leader_log_server_loss_risk`: 1 while a PostgreSQL failover could lose writes.
+   * - `leader_replication_lag_entries`: on the leader, entries that the slowest follower lacks.
+   * - `leader_peer_messages_dropped_total`: undelivered or invalid messages between members.
+   * - `leader_follower_rollbacks_total{peer}`: times that a follower lacked entries that it had acknowledged.
+   *
+   * Recorded jobs add these metrics, labelled `name`, for the
+   * [job alerts](docs/leader/managing-jobs.md#errors-and-alerts):
+   *
+   * - `leader_job_runs_total{outcome}`: due times, by final outcome.
+   * - `leader_job_requests_rejected_total`: stored requests that the leader rejected.
+   * - `leader_job_lateness_seconds`: the delay from the due time to the first attempt.
+   * - `leader_job_duration_seconds`: the duration of each attempt.
+   * - `leader_job_last_success_timestamp_seconds`: the time of the last success, or 0.
+   * - `leader_job_failing`: 1 while the job or one of its schedules is {@link JobStatus failing}.
+   * - `leader_job_paused`: 1 while the job is paused.
+   * - `leader_job_unassigned`: 1 if the leader lacks the job, otherwise absent.
+   * - `leader_job_schedules_failing`, `leader_job_schedules_running`, `leader_job_schedules_waiting`: a handler's
+   *   schedules in that state.
+   * - `leader_job_longest_wait_seconds`: a handler's longest wait, except for pauses and retry delays.
+   *
+   * Only the leader increments the two counters, so sum them over all nodes. The gauges are derived from the log, so
+   * they survive restarts. A job has 28 time series on an instance that has run it, and 8 elsewhere. A handler has 4
+   * more, regardless of its number of schedules.
+   *
+   * The gauge `leader_job_requests_waiting` has no label `name`. It counts the stored requests of a group that no
+   * leader has applied. On PostgreSQL and etcd, each scrape queries the server for it, and it is absent while the
+   * server does not respond.
+   *
+   * The former leader increments `leader_step_downs_total`. A crash is therefore not counted, and a process that shuts
+   * down often exits before the next scrape. The label `reason` shows why leadership moved:
+   *
+   * - `shutdown`, `transfer`: the process stops, or an operator or your code requested a transfer.
+   * - `priority`, `jobs`: another member has a higher priority, or more jobs.
+   * - `ineligible`: the member is starting, was removed, or has `lead: false`.
+   * - `resigned`: your code called `resign`, or an `@OnElected` method failed.
+   * - `unfit`, `disk`: a `@FitToLead` method failed, or the disk is slow or not writable.
+   * - `network`, `slow_server`: another member is
+   *   [better placed](docs/leader/guarantees.md#a-leader-on-a-faulty-machine).
+   * - `lost`: the leader lost its lease or its quorum.
+   *
+   * The alert `LeadershipFlapping` in [job-alerts.yml](docs/monitoring/job-alerts.yml) fires after five step-downs in
+   * 30 minutes, also in a group without jobs. It ignores the reasons `shutdown`, `transfer`, `priority`, `jobs` and
+   * `ineligible`.
    */
   readonly metrics?: MetricsRegistry | false;
   /** The logger that the package writes to. Default: the NestJS logger. */

@@ -76,8 +76,23 @@ import { electionToken, membershipToken, replicatedLogToken } from './tokens.js'
  *   `/leader/service-calls`
  * - `POST /raft/:group/messages`, and `Upgrade` requests to `/raft/:group/stream`
  *
- * A global route prefix must apply to both `leader` and `raft`, or to neither. The routes do not appear in an
- * OpenAPI document.
+ * A global route prefix must apply to both `leader` and `raft`, or to neither. The routes do not appear in an OpenAPI
+ * document.
+ *
+ * With a running OpenTelemetry SDK, the package creates these spans, each with the attribute `leader.group`:
+ *
+ * - `job <name>`: one attempt. Its other attributes are `leader.job.name`, `leader.job.id`, `leader.job.due_at` and
+ *   `leader.job.attempt`.
+ * - `forward <group>`: a forwarded request. Its other attributes are `leader.id`, `http.request.method` and
+ *   `http.response.status_code`.
+ * - `propose <group>`: a command, until it is applied. Its other attributes are `leader.index`, `leader.term` and
+ *   `leader.replayed`.
+ *
+ * The trace context is propagated to the leader. A scheduled attempt starts a new trace. A manually requested run stays
+ * in the caller's trace, so its trace headers are stored in the log. Baggage is never stored.
+ *
+ * Background work, such as heartbeats and the engines' queries, creates no spans. If your sampler ignores the parent
+ * span, exclude `/leader/` and `/raft/` with the HTTP instrumentation's `ignoreIncomingRequestHook`.
  *
  * @example
  * ```ts

@@ -42,6 +42,10 @@ export class LeaderTestingModule {
    * Returns a module to import instead of `LeaderModule`, for tests that assemble their own testing module. By default,
    * the module is global and has one group named `main`.
    *
+   * To test a single provider, call `await module.init()`, and wait until `module.get(electionToken()).state().serving`
+   * is true. Then propose commands to `module.get(replicatedLogToken())`. Call `await module.close()` afterwards, or
+   * the timers of your jobs keep the test runner from exiting.
+   *
    * @example
    * ```ts
    * const module = await Test.createTestingModule({
@@ -76,7 +80,8 @@ export class LeaderTestingModule {
   }
 
   /**
-   * Resolves to a run's history row when it has its final outcome, after any retries. It also resolves if the run fails.
+   * Resolves to a run's history row when it has its final outcome, after any retries. It also resolves if the run
+   * fails. Check the row's `outcome`, because a job's error is logged but does not fail the test.
    *
    * @param run - Selects the run: the result of `LeaderJobs.run`, or a schedule's `id`, a `dueAt`, or both. If several
    * runs match, the latest counts, even if it has already ended. If none does, the method waits for the first.

@@ -32,8 +32,10 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    * The engine does not change the privileges on existing tables, but logs a warning if `PUBLIC` or such a role may
    * write to them.
    *
-   * It also warns at startup if a backup role cannot read the tables. A backup role can log in, and has read-only access
-   * either to all of the application's tables or, through default privileges, to new tables in `public`.
+   * It also warns at startup if a backup role cannot read the tables. A backup role can log in, and has read-only
+   * access either to all of the application's tables or, through default privileges, to new tables in `public`. Such a
+   * role's `pg_dump` would fail, so the warning contains the `GRANT` to run. The start that creates the tables also
+   * checks the database's owner.
    */
   readonly schema?: string;
   /**

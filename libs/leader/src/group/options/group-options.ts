@@ -104,6 +104,8 @@ export interface GroupOptions {
    * If false, this member exchanges no measurements with the others. As the leader, it then stays although it is slow
    * or unreachable, for as long as it can renew its leadership. Set it on all members, because the others still call
    * this one once a minute. Defaults to true.
+   *
+   * Turning the measurements off also keeps their calls out of Fastify's request log.
    */
   readonly measurements?: boolean;
   /** Overrides for the group's limits and timeouts. Each one that is omitted keeps its default. */

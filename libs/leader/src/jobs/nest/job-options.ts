@@ -10,8 +10,8 @@ export interface JobOptions {
    * The job's name in `LeaderJobs` and in the `SchedulerRegistry` of `@nestjs/schedule`. The name of a recorded job
    * must have 1–200 characters and be unique in its group. Default: `Class.method`.
    *
-   * The history and the paused state are stored under this name. The record of a decorated job is deleted if no leader
-   * has had the job for 30 days.
+   * The history and the paused state are stored under this name, so a renamed job starts without them. The record of a
+   * decorated job is deleted if no leader has had the job for 30 days.
    */
   readonly name?: string;
   /**

@@ -19,8 +19,9 @@ export interface JobSettings {
    * The maximum number of schedules that `LeaderJobs.schedule` may create in one group. Range: 1–100000. Default:
    * 20000.
    *
-   * Finished one-off runs and removed schedules do not count. Their history is kept for 30 days, and the oldest are
-   * deleted earlier if there are more than this number.
+   * The limit exists because every instance holds all schedules in memory. Finished one-off runs and removed schedules
+   * do not count. Their history is kept for 30 days, and the oldest are deleted earlier if there are more than this
+   * number.
    */
   readonly schedulesMax?: number | undefined;
   /**

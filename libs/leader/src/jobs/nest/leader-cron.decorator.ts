@@ -56,6 +56,10 @@ export interface LeaderCronMetadata {
  * affect only this instance, until it restarts. `fireOnTick()` calls the method without recording a run, and
  * `setTime()` changes the recorded schedule.
  *
+ * A job that an instance deletes from the `SchedulerRegistry` counts as undeclared there, which affects
+ * [which instance leads](docs/leader/deploy.md#which-instance-runs-the-jobs). A job that is only stopped or `disabled`
+ * stays declared, so it runs only on request while that instance leads.
+ *
  * The application fails to start if two modules provide the job's class, or if the expression matches only dates that
  * do not exist. For a job that runs only on request, set `disabled: true`.
  *

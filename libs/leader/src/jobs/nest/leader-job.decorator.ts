@@ -11,10 +11,12 @@ export interface LeaderJobOptions extends Omit<JobOptions, 'name' | 'record'> {
   /**
    * The maximum number of the handler's schedules that run concurrently in the whole group. Range: 1–1000. Default: 8.
    *
-   * Further runs wait for a slot, and start in the order in which they became due. A waiting run is `missed` with the
-   * reason `too late` if its schedule is due again, or if the handler sets `catchUpMs` and the run is later than that.
-   * Retries and manual runs are not limited by `catchUpMs`. If a run has waited for 10 s, the leader logs the cause, at
-   * most once every five minutes for each handler and cause.
+   * Handlers take turns, so a burst does not delay other jobs.
+   *
+   * Runs above the limit wait for a slot, and start in the order in which they became due. A waiting run is `missed`
+   * with the reason `too late` if its schedule is due again, or if the handler sets `catchUpMs` and the run is later
+   * than that. Retries and manual runs are not limited by `catchUpMs`. If a run has waited for 10 s, the leader logs
+   * the cause, at most once every five minutes for each handler and cause.
    *
    * An attempt that exceeds `timeoutMs` frees its slot, even if the method ignores its signal. Up to 100 such calls per
    * handler take no slot, or up to `concurrency` if that is larger. Each further one occupies a slot until it ends.

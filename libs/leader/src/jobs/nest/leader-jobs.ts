@@ -60,7 +60,8 @@ export interface RunOptions extends JobTargetOptions {
  *
  * On PostgreSQL and etcd, a request is stored on the server. It takes effect as of that time, and before the leader
  * calls the method for any start that it records later. The call waits for the leader's result. It resolves without one
- * if the group has had no leader for 1.5 s, if the leader has applied no request for 3 s, or at `limits.deadlineMs`.
+ * if the group has had no leader for 1.5 s, if the leader has applied no request for 3 s, or at `limits.deadlineMs`. A
+ * [slow database](docs/leader/server.md#a-slow-database) delays the call.
  *
  * Until a leader applies a stored request, `list` and `history` do not show it. If the leader then rejects it, the
  * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait.
@@ -240,7 +241,8 @@ export class LeaderJobs {
   }
 
   /**
-   * Deletes the record of a job that was removed from the code, including its history and a handler's schedules.
+   * Deletes the record of a job that was removed from the code, including its history and a handler's schedules. Until
+   * then, the log, the jobs page and the metric `leader_job_unassigned` report it as a job that the leader lacks.
    *
    * @throws `JobRefusedError` if a running instance still declares the job.
    */

@@ -21,6 +21,9 @@ export interface GroupHealth {
    * On PostgreSQL and etcd, a process that cannot lead (`lead: false`, an observer, or unfit) is also ready without a
    * leader, because it stores its job requests on the server. That does not apply if the group has a state machine,
    * leader-only routes or the cache's `acrossInstances()`.
+   *
+   * The stored requests wait for a leader, so detect a missing worker with the
+   * [job alerts](docs/leader/managing-jobs.md#errors-and-alerts).
    */
   readonly ready: boolean;
   /** Whether the replica has lost its stored Raft state. It cannot vote until it has caught up. */
