@@ -75,10 +75,10 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
         counter: counterProgram(),
         instances: instancesProgram,
         nightly: exampleIn('docs/leader/jobs.md', 'nightly-report'),
-        digests: exampleIn('docs/leader/jobs.md', 'digests'),
+        digests: exampleIn('docs/leader/managing-jobs.md', 'digests'),
         'own-data': exampleIn('docs/cache/README.md', 'own-data'),
-        owner: exampleIn('docs/cache/instances.md', 'owner'),
-        reader: exampleIn('docs/cache/instances.md', 'reader'),
+        owner: exampleIn('docs/cache/services.md', 'owner'),
+        reader: exampleIn('docs/cache/services.md', 'reader'),
       };
       for (const [name, code] of Object.entries(examples)) await writeFile(join(application, `src/${name}.ts`), code);
       await writeQuickStart(application);

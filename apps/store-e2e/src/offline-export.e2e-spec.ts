@@ -57,9 +57,9 @@ describe("the manual's recovery of a store from one order replica and one catalo
   }, 240_000);
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  /** Runs the lab command of a code block in docs/store/backup.md, with `machine` in place of /var/lib/toystore. */
+  /** Runs the lab command of a code block of the manual, with `machine` in place of /var/lib/toystore. */
   async function follow(block: string, machine: string, settings = folder): Promise<string> {
-    const line = namedBlock('store/backup.md', block).split('\n').at(-1) ?? '';
+    const line = namedBlock(block).split('\n').at(-1) ?? '';
     const command = line
       .replace('npm run lab --', `"${process.execPath}" "${labMain}"`)
       .replace('shop.toystore', join(folder, 'shop.toystore'))

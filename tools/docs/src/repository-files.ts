@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -19,3 +19,5 @@ export const sources: readonly string[] = [
   ...['docs', 'apps', 'libs', 'tools'].flatMap(pathsIn),
 ];
 export const pages: readonly string[] = sources.filter((path) => path.endsWith('.md'));
+
+export const read = (path: string): string => readFileSync(join(workspace, path), 'utf8');

@@ -30,7 +30,7 @@ class AppController {
   }
 }
 
-/** The application described in docs/leader/deploy.md. Its group is configured entirely by environment variables. */
+/** The application described in docs/leader/hosting.md. Its group is configured entirely by environment variables. */
 @Module({
   imports: [
     LeaderModule.forRoot(DATABASE_URL ? { groups: [{ name: 'main', engine: postgres(DATABASE_URL) }] } : undefined),

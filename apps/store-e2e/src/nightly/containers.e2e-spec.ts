@@ -37,7 +37,7 @@ if (!isPossible)
   }, 300_000);
 
   /**
-   * Follows a section of docs/store/backup.md: takes a backup, sells more, exports the stopped store, and returns to the
+   * Follows the manual's procedure: takes a backup, sells more, exports the stopped store, and returns to the
    * backup. `restore` resolves to the output of `verify`.
    */
   async function expectRestore(store: {
@@ -149,7 +149,7 @@ if (!isPossible)
     const settings = ['--env-file', join(folder, 'machine.env')];
     const shop = () =>
       engine.compose(files, ...settings, 'exec', '-T', 'frontend', ...client, '--url', `http://${address}:8080`);
-    const abbreviation = place(namedBlock('store/backup.md', 'machines-compose'));
+    const abbreviation = place(namedBlock('machines-compose'));
     const follow = (step: string) =>
       engine.shell(`${abbreviation}\n${backupScript(`machines-${step}`, folder)}`, checkout, files.slice(1));
 

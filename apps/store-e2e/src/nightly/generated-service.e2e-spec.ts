@@ -110,8 +110,8 @@ describe('a generated service [needs a POSIX shell]', () => {
   });
 });
 
-describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
-  const recipe = (name: string): string => namedBlock('../CONTRIBUTING.md', name);
+describe('the recipes for contributors [needs a POSIX shell]', () => {
+  const recipe = (name: string): string => namedBlock(name);
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(join(copy, path)), { recursive: true });
     writeFileSync(join(copy, path), text);

@@ -10,7 +10,7 @@ import { ApiServer, hasApiServer } from '../kubernetes/api-server.js';
 import { checkout, LoopbackCluster } from '../kubernetes/loopback-cluster.js';
 import type { KubernetesObject, Workload } from '../kubernetes/manifest.js';
 import { SimulatedNode } from '../kubernetes/simulated-node.js';
-import { namedBlock } from '../named-block.js';
+import { namedBlock, pageWith } from '../named-block.js';
 import { StallTolerantClient } from '../stall-tolerant-client.js';
 import { until } from '../store-under-test.js';
 
@@ -20,7 +20,7 @@ const needsNoNode = /^kubectl (create|apply|rollout restart) /;
 const inPod = /^kubectl exec deployment\/frontend -- (.*)$/;
 /** The time that a process needs to shut down after its jobs have ended. */
 const closingSeconds = 5;
-const storeBlock = (name: string): string => namedBlock('store/deploy.md', `kubernetes-${name}`);
+const storeBlock = (name: string): string => namedBlock(`kubernetes-${name}`);
 
 const isPossible = hasApiServer && hasPostgres;
 if (!isPossible)
@@ -37,10 +37,13 @@ if (!isPossible)
   beforeAll(async () => {
     const blocks = [
       ...['install', 'update'].map(storeBlock),
-      ...['secret', 'postgres', 'members'].map((name) => namedBlock('leader/deploy.md', `kubernetes-${name}`)),
+      ...['secret', 'postgres', 'members'].map((name) => namedBlock(`kubernetes-${name}`)),
     ];
-    const page = await readFile(join(checkout, 'docs/store/deploy.md'), 'utf8');
-    const inline = [...page.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
+    const inline = [...pageWith('kubernetes-install').matchAll(/`(kubectl [^`]+)`/g)].map(
+      ([, command = '']) => command,
+    );
+    if (!inline.some((command) => needsNoNode.test(command)))
+      throw new Error('The page on Kubernetes has no inline command to run. Read the page to which they have moved.');
     commands = [...blocks.flatMap((block) => block.split('\n')), ...inline];
     server = await ApiServer.start();
     for (const command of new Set(commands.filter((line) => needsNoNode.test(line))))

@@ -60,7 +60,7 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
       await store.installLike(1, place, 3);
       await store.resolveNames([1, 2, place]);
       await store.network.repair(place);
-      await store.follow('store/deploy.md', 'replace-machine', [place]);
+      await store.follow('replace-machine', [place]);
       await store.untilServing([1, 2, place]);
 
       await expectAllOrdersOf(buyers);
@@ -78,11 +78,11 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
 
     await store.powerOff(3);
     for (const place of [1, 2]) {
-      await store.follow('store/deploy.md', 'change-address', [place]);
+      await store.follow('change-address', [place]);
       await store.untilServing([1, 2]);
     }
     await store.installLike(1, spare, 3);
-    await store.follow('store/deploy.md', 'replace-machine', [spare]);
+    await store.follow('replace-machine', [spare]);
     await store.untilServing([1, 2, spare]);
 
     await expectAllOrdersOf(buyers);
@@ -94,17 +94,17 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
     await Promise.all([store.powerOff(2), store.powerOff(3)]);
     await buyers.stop();
 
-    const report = await store.follow('store/backup.md', 'export-offline', [1]);
+    const report = await store.follow('export-offline', [1]);
     await store.installLike(1, 2);
     for (const place of [2, 3]) await store.network.repair(place);
-    await store.follow('store/backup.md', 'import-machine', [1, 2]);
+    await store.follow('import-machine', [1, 2]);
     for (const place of [3, 1, 2]) await store.start(place);
     await store.untilServing([1, 2]);
     await untilRejected(3);
     await store.stop(3, 'SIGKILL');
     await store.installLike(1, 3);
-    await store.follow('store/backup.md', 'import-machine', [3]);
-    await store.follow('store/backup.md', 'start-restored', [3]);
+    await store.follow('import-machine', [3]);
+    await store.follow('start-restored', [3]);
 
     const count = Number(/The last order has number (\d+)\./.exec(report)?.[1]) + 1;
     const saved = await buyers.save(join(store.folder, 'saved.csv'), count);
@@ -117,8 +117,8 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
   it('moves a store from one machine, and restores its backup twice', async () => {
     store = await Deployment.create();
     const restore = async (places: readonly number[]): Promise<void> => {
-      await store.follow('store/backup.md', 'import-machine', places);
-      await store.follow('store/backup.md', 'start-restored', places);
+      await store.follow('import-machine', places);
+      await store.follow('start-restored', places);
     };
     await copyFile(laptopExport, join(store.folder, 'shop.toystore'));
     await restore(machines);
@@ -126,7 +126,7 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
     expect(await store.verify()).toMatchObject({ ok: true, orders: 32 });
 
     const buyers = await shop(machines);
-    const backup = namedBlock('store/backup.md', 'backup-machine').replaceAll('/backup/monday', 'shop');
+    const backup = namedBlock('backup-machine').replaceAll('/backup/monday', 'shop');
     const report = await store.shell(1, `set -e\n${backup}`);
     await expectAllOrdersOf(buyers);
     const orders = Number(/has (\d+) orders/.exec(report)?.[1]);
@@ -137,7 +137,7 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
 
     // Machine 3 misses the second restore, and keeps running with the longer log of the first.
     await expectAllOrdersOf(await shop(machines));
-    await store.follow('store/backup.md', 'import-machine', [1, 2]);
+    await store.follow('import-machine', [1, 2]);
     for (const place of [1, 2]) await store.start(place);
     await store.untilServing([1, 2]);
     await untilRejected(3);

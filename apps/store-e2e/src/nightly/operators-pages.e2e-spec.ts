@@ -15,7 +15,7 @@ const needsThreeMachines = /\/etc\/toystore/;
 
 if (!hasPostgres || !hasEtcd)
   console.warn(
-    'NO PostgreSQL or etcd: the commands of docs/store/deploy.md do not run. Debian: postgresql, etcd-server.',
+    'NO PostgreSQL or etcd: the commands of docs/store/database.md do not run. Debian: postgresql, etcd-server.',
   );
 
 (hasPostgres && hasEtcd ? describe : describe.skip)('the operations manuals in docs/', () => {
@@ -77,28 +77,28 @@ if (!hasPostgres || !hasEtcd)
   }
 
   /** Returns the commands of a manual's named code block. upgrade.e2e-spec.ts tests those that switch releases. */
-  function linesOf(page: string, name: string): readonly string[] {
-    const lines = namedBlock(page, name)
+  function linesOf(name: string): readonly string[] {
+    const lines = namedBlock(name)
       .split('\n')
       .map((line) => line.replace(/^\$ /, '').replace(/^git .* && npm start$/, 'npm start'))
       .filter((line) => /^(npm|curl|cp|mv|while) /.test(line) && !needsThreeMachines.test(line));
-    if (lines.length === 0) throw new Error(`The block [${name}] of docs/${page} has no command to run.`);
+    if (lines.length === 0) throw new Error(`The block [${name}] has no command to run.`);
     return lines;
   }
 
   it.each([
     ['store/README.md', ['kill-the-leader', 'verify-the-orders']],
-    ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines']],
+    ['store/deploy.md and store/database.md', ['status', 'health', 'standby-catalogs', 'engines']],
     [
-      'store/backup.md',
+      'store/backup.md and store/database.md',
       ['backup', 'move', 'export-stopped', 'restore', 'move', 'engine-restore', 'engine-backup', 'move', 'restore'],
     ],
     ['store/catalog.md', ['corrections']],
     ['upgrading.md', ['upgrade', 'rollback']],
   ])(
     'the shell commands in %s work when they are run in the documented order',
-    async (page, names) => {
-      const lines = names.flatMap((name) => linesOf(page, name));
+    async (_pages, names) => {
+      const lines = names.flatMap(linesOf);
       const outputs: string[] = [];
 
       await start(['--data-dir', await mkdtemp(join(folder, 'store-'))]);

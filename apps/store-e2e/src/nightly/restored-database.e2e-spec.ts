@@ -42,7 +42,7 @@ const run = promisify(execFile);
   it('sells and caches the restored stock at a frontend that runs throughout pg_restore', async () => {
     const { store, dataDir } = running;
     const follow = (block: string): Promise<unknown> =>
-      run('sh', ['-c', namedBlock('store/backup.md', block)], {
+      run('sh', ['-c', namedBlock(block)], {
         cwd: dataDir,
         env: { ...process.env, ENGINE: server.url },
       });

@@ -5,7 +5,7 @@ import { Deployment, machines } from '../three-machines/deployment.js';
 import { ImpatientShoppers } from '../three-machines/impatient-shoppers.js';
 import { canCreateNamespaces } from '../three-machines/network-namespaces.js';
 
-const linesOf = (block: string): string[] => namedBlock('store/backup.md', block).split('\n');
+const linesOf = (block: string): string[] => namedBlock(block).split('\n');
 const [, exportLine = ''] = linesOf('export-offline');
 const [stop = '', importLine = ''] = linesOf('import-machine');
 const [start = '', verify = ''] = linesOf('start-restored');

@@ -119,13 +119,12 @@ export class Deployment {
   }
 
   /**
-   * Runs a code block of a page in docs/ on these machines, each line on all of them before the next. Resolves to
+   * Runs a code block of the manual on these machines, each line on all of them before the next. Resolves to
    * the output, and rejects if a command fails. `shop.toystore` is one file that all machines share.
    */
-  async follow(page: string, block: string, places: readonly number[]): Promise<string> {
+  async follow(block: string, places: readonly number[]): Promise<string> {
     let output = '';
-    for (const line of namedBlock(page, block).split('\n'))
-      for (const place of places) output += await this.run(place, line);
+    for (const line of namedBlock(block).split('\n')) for (const place of places) output += await this.run(place, line);
     return output;
   }
 
