@@ -1,4 +1,4 @@
-# The toy store: three order replicas, three catalogs and two frontends. See ../store/deploy.md.
+# The toy store: three order replicas, three catalogs and two frontends. See ../store/kubernetes.md.
 #
 # Adapt these parts to your cluster:
 # - `image` (three times): use a name that your nodes can pull, such as registry.example/toystore:1.

@@ -1,10 +1,10 @@
 #!/bin/sh
 # Replaces the data of one stopped member with the export on standard input. It runs in a container that has the
-# member's volume and settings, and its argument is the member's name, such as order-1. See backup.md.
+# member's volume and settings, and its argument is the member's name, such as order-1. See containers.md.
 # If it is interrupted, run it again before you start the member.
 set -eu
 if [ -n "${ENGINE:-}" ]; then
-  echo 'This store is on PostgreSQL or etcd. Nothing was changed. See docs/store/backup.md#postgresql-or-etcd.' >&2
+  echo 'This store is on PostgreSQL or etcd. Nothing was changed. See docs/store/database.md#restore-a-store-on-a-server.' >&2
   exit 1
 fi
 kind=${1%-*}

@@ -24,7 +24,7 @@ export function printCount(counts, { hasPassed, allowsSkips = true }) {
   process.stdout.write(describeSkips(unmet));
   if (skipped > unmet.length)
     console.log(
-      `Skipped: ${skipped - unmet.length} for lack of Chromium, PostgreSQL, etcd or another program. See CONTRIBUTING.md.`,
+      `Skipped: ${skipped - unmet.length} for lack of Chromium, PostgreSQL, etcd or another program. See docs/contributing/testing.md.`,
     );
   const isGreen = hasPassed && failed === 0 && passed > 0 && (allowsSkips || skipped === 0);
   console.log(`${passed} passed, ${isGreen ? 0 : Math.max(failed, 1)} failed`);

@@ -16,7 +16,7 @@ import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
 import { raftGuarantees } from './raft/guarantees.js';
 
-/** The simulations and test suites that `npm run simulate` offers. CONTRIBUTING.md explains how to add one. */
+/** The simulations and test suites that `npm run simulate` offers. docs/contributing/testing.md says how to add one. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',
