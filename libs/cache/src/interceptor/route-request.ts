@@ -21,7 +21,7 @@ import { logBypass, logDecision } from './decision-log.js';
 import { declaredCacheControl } from './declared-headers.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
-import { nodeRequestOf } from './node-request.js';
+import { hasClientLeft, nodeRequestOf } from './node-request.js';
 import { observeThrough, type InnerLookUp } from './observed-handler.js';
 import { OuterSteps } from './outer-steps.js';
 import {
@@ -46,10 +46,14 @@ import { WrappedCall } from './wrapped-call.js';
 const passedOn = Symbol('passed on');
 
 /**
- * The errors that other requests must not receive, and the request that each belongs to. Either the handler set a status
- * or a header before it threw, or the error responds to the request itself.
+ * The errors that other requests must not receive, and the request that each belongs to. The handler set a status or
+ * a header before it threw, the error responds to the request itself, or the handler may have aborted because its client
+ * had left.
  */
 const errorOwners = new WeakMap<object, RouteRequest>();
+
+/** Gives an identity to a thrown primitive, such as the reason of an `AbortSignal`, so that it can have an owner. */
+class ThrownPrimitive extends Error {}
 
 /** The routes whose last result was a stream. Their requests must not wait for a load that they cannot share. */
 const streamingRoutes = new WeakSet<CachedOptions>();
@@ -178,9 +182,13 @@ export class RouteRequest implements Exchange {
       const audience = audienceOf(this.runtime, this.call, this.request, key);
       return { ...loaded, audience, approval: this.call.outerSteps?.approval };
     } catch (error) {
-      if (error instanceof Object && (this.record.changes() !== undefined || isAboutRequest(error)))
-        errorOwners.set(error, this);
-      throw error;
+      // A handler may throw the same object on every failure.
+      errorOwners.delete(error as object);
+      const isOwn = this.record.changes() !== undefined || isAboutRequest(error);
+      if (!isOwn && !hasClientLeft(this.request, this.response)) throw error;
+      const owned = Object(error) === error ? (error as object) : new ThrownPrimitive('', { cause: error });
+      errorOwners.set(owned, this);
+      throw owned;
     }
   }
 
@@ -214,7 +222,8 @@ export class RouteRequest implements Exchange {
     if (!(error instanceof UnshareableResponse)) {
       if (!this.isDetached) this.output.setRouteHeaders();
       const owner = errorOwners.get(error as object) ?? this;
-      return owner === this ? rejectAsHttp(error) : lastValueFrom(this.passOn());
+      if (owner !== this) return lastValueFrom(this.passOn());
+      return rejectAsHttp(error instanceof ThrownPrimitive ? error.cause : error);
     }
     logBypass(runtime, request, `${unshareableReasons[error.because]}.`);
     runtime.counters.bypasses += 1;

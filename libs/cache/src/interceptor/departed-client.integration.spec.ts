@@ -1,0 +1,97 @@
+import 'reflect-metadata';
+
+import { once } from 'node:events';
+import { get as httpGet, type IncomingMessage, type ServerResponse } from 'node:http';
+import { setImmediate } from 'node:timers/promises';
+
+import { describe, expect, it } from '@jest/globals';
+import { Controller, Get, Req, Res, UseInterceptors, type INestApplication } from '@nestjs/common';
+
+import { adapters, routeApplication } from '../../test/route-application.js';
+import { createGate } from '../testing/gate.js';
+import { CacheInterceptor } from './cache.interceptor.js';
+import { Cached } from './cached.decorator.js';
+
+type FirstRun = (request: IncomingMessage, response: ServerResponse) => Promise<unknown>;
+
+async function until(condition: () => boolean) {
+  while (!condition()) await setImmediate();
+}
+
+describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) => {
+  const startApplication = routeApplication(adapter);
+
+  /** Starts a load, and two requests that wait for it. */
+  async function start(firstRun: FirstRun, laterRun: () => unknown = () => 'later') {
+    let runs = 0;
+    @Controller('report')
+    @UseInterceptors(CacheInterceptor)
+    class Reports {
+      @Get() @Cached() find(@Req() request: { raw?: never }, @Res({ passthrough: true }) reply: { raw?: never }) {
+        return ++runs === 1 ? firstRun(request.raw ?? (request as never), reply.raw ?? (reply as never)) : laterRun();
+      }
+    }
+    let nest: INestApplication | undefined;
+    const { get, cache } = await startApplication({ controllers: [Reports] }, (app) => (nest = app));
+    const first = httpGet(`${await nest?.getUrl()}/report`, { agent: false }, (response) => response.resume());
+    first.on('error', () => undefined);
+    await until(() => runs === 1);
+    const waiting = Promise.all([get('/report'), get('/report')]);
+    await until(() => cache.stats().collapsed === 2);
+    return { get, cache, leave: () => first.destroy(), waiting, runs: () => runs };
+  }
+
+  it.each<[string, FirstRun]>([
+    [
+      'an error when the response closes',
+      (_, response) => once(response, 'close').then(() => Promise.reject(new Error('aborted'))),
+    ],
+    [
+      'an error when the socket ends',
+      ({ socket }) => once(socket, 'end').then(() => Promise.reject(new Error('aborted'))),
+    ],
+    ['a string', (_, response) => once(response, 'close').then(() => Promise.reject('the client has left'))],
+  ])('lets each waiting request run the handler once if it throws %s', async (_, firstRun) => {
+    const { leave, waiting, runs } = await start(firstRun);
+
+    leave();
+
+    expect(await waiting).toMatchObject([{ body: 'later' }, { body: 'later' }]);
+    expect(runs()).toBe(3);
+  });
+
+  it('runs no waiting request twice during an outage, and shares the same error again afterwards', async () => {
+    const outage = new Error('The supplier is down.');
+    let gate = Promise.resolve();
+    const fail = () => gate.then(() => Promise.reject(outage));
+    const { get, cache, leave, waiting, runs } = await start((_, response) => once(response, 'close').then(fail), fail);
+
+    leave();
+    expect([await waiting, runs()]).toMatchObject([[{ status: 500 }, { status: 500 }], 3]);
+
+    const { passed, open } = createGate();
+    gate = passed;
+    const connected = Promise.all([get('/report'), get('/report')]);
+    await until(() => cache.stats().collapsed === 3);
+    open();
+    expect([await connected, runs()]).toMatchObject([[{ status: 500 }, { status: 500 }], 4]);
+  });
+
+  it('is stored if it succeeds', async () => {
+    const { get, leave, waiting, runs } = await start((_, response) => once(response, 'close').then(() => 'first'));
+
+    leave();
+
+    expect([...(await waiting), await get('/report')].map(({ body }) => body)).toEqual(['first', 'first', 'first']);
+    expect(runs()).toBe(1);
+  });
+
+  it('differs from one whose client stays, which shares its failure', async () => {
+    const gate = createGate();
+    const { waiting, runs } = await start(() => gate.passed.then(() => Promise.reject(new Error('down'))));
+
+    gate.open();
+
+    expect([await waiting, runs()]).toMatchObject([[{ status: 500 }, { status: 500 }], 1]);
+  });
+});
