@@ -144,6 +144,23 @@ export class RouteSurvey {
     return !isWrapped(route) && first !== -1 && bindings.slice(first).every(isExactlyTheCache);
   }
 
+  /**
+   * Names the interceptors that the route's hits skip, in the order in which they run, if a global binding of `cache`
+   * serves the route. An interceptor that injects `CacheInterceptor` is assumed to call it.
+   */
+  interceptorsBehindGlobalBinding(route: CachedRoute, cache: CoherentCache): readonly string[] {
+    const bindings = this.interceptorsOf(route);
+    const first = bindings.findIndex((step) =>
+      isCache(step) ? (cacheInterceptorOf(step)?.cache ?? cache) === cache : injectedCaches(step).length > 0,
+    );
+    if (first === -1 || first >= this.globalInterceptors().length) return [];
+    return steps('interceptor', 'on the route', bindings.slice(first + 1)).map(({ name }) => name);
+  }
+
+  private globalInterceptors(): readonly unknown[] {
+    return [...this.application.getGlobalInterceptors(), ...this.application.getGlobalRequestInterceptors()];
+  }
+
   /** A private API that this version of Nest lacks. While one is missing, no route qualifies for a fast path. */
   private get missingInternal(): string | undefined {
     if (this.checked !== undefined) return this.checked.missing;
@@ -160,8 +177,7 @@ export class RouteSurvey {
     if (this.missingInternal !== undefined) return [];
     const automatic = cacheInterceptorOf(host?.injectables.get(AutomaticInterceptor));
     return [
-      ...this.application.getGlobalInterceptors(),
-      ...this.application.getGlobalRequestInterceptors(),
+      ...this.globalInterceptors(),
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, controller),
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, handler),
     ].flatMap((step): unknown[] => {
@@ -185,17 +201,13 @@ export class RouteSurvey {
       ...application.getGlobalGuards(),
       ...application.getGlobalRequestGuards(),
     ];
-    const globalInterceptors: readonly unknown[] = [
-      ...application.getGlobalInterceptors(),
-      ...application.getGlobalRequestInterceptors(),
-    ];
     return [
       ...steps('guard', 'on the handler', bound<CanActivate>(GUARDS_METADATA, handler)),
       ...steps('guard', 'on the controller', bound<CanActivate>(GUARDS_METADATA, controller)),
       ...steps('guard', 'global', globalGuards),
       ...steps('interceptor', 'on the handler', bound<NestInterceptor>(INTERCEPTORS_METADATA, handler)),
       ...steps('interceptor', 'on the controller', bound<NestInterceptor>(INTERCEPTORS_METADATA, controller)),
-      ...steps('interceptor', 'global', globalInterceptors),
+      ...steps('interceptor', 'global', this.globalInterceptors()),
       ...sentByDecorator(handler).map((name) => ({ kind: 'decorator', where: 'on the handler', name }) as const),
     ];
   }

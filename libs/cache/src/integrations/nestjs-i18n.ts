@@ -11,6 +11,9 @@ interface TranslatedRequest {
 
 const languagesLengthMax = 600;
 
+/** The class name of the global interceptor of nestjs-i18n. */
+export const languageInterceptor = 'I18nLanguageInterceptor';
+
 /** nestjs-i18n creates this object again whenever it resolves the language. */
 export const languageContext = 'request.i18nContext';
 
@@ -30,7 +33,7 @@ export class LanguageResolver {
   private readonly interceptor: NestInterceptor | undefined;
 
   constructor(globalInterceptors: readonly NestInterceptor[]) {
-    this.interceptor = globalInterceptors.find((each) => each.constructor?.name === 'I18nLanguageInterceptor');
+    this.interceptor = globalInterceptors.find((each) => each.constructor?.name === languageInterceptor);
   }
 
   isPending(context: ExecutionContext): boolean {

@@ -4,10 +4,12 @@ import { DiscoveryService, HttpAdapterHost, MetadataScanner } from '@nestjs/core
 
 import { isGroup, wholeCollection } from '../core/cache-key.js';
 import { inspectProvider } from '../integrations/inspect-provider.js';
-import { RouteSurvey } from '../fast-path/route-survey.js';
+import { languageInterceptor } from '../integrations/nestjs-i18n.js';
+import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
 import { headerKeyOf } from '../interceptor/route-headers.js';
+import { isWrapped } from '../interceptor/route-identity.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { bindingAdvice } from './binding-advice.js';
 
@@ -27,6 +29,7 @@ export class RouteAdvice implements OnModuleInit {
   onModuleInit(): void {
     const { advice, callers, routes, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
+    const own: CachedRoute[] = [];
     for (const route of all) {
       if (route.caches.includes(this.cache) && route.caches.at(-1) !== this.cache) {
         routesOfOtherCaches.set(route.options, [...(routesOfOtherCaches.get(route.options) ?? []), route.controller]);
@@ -38,6 +41,7 @@ export class RouteAdvice implements OnModuleInit {
         continue;
       }
       routes.push(route);
+      own.push(route);
       // `get` finds the entry of a route that ignores all headers under the plain key, whatever the request.
       callers.needsRequests ||=
         route.options.key !== undefined && !headerKeyOf(this.cache.runtime, route.options).ignoresAll;
@@ -60,7 +64,29 @@ export class RouteAdvice implements OnModuleInit {
         `@Cached on ${name} has no effect, because it caches only HTTP routes. In a service or a resolver, use CoherentCache.wrap`,
       );
     // A script serves no routes, and lacks the interceptors that are bound when the HTTP application starts.
-    if (this.adapterHost.httpAdapter) this.warnOfBindings();
+    if (!this.adapterHost.httpAdapter) return;
+    this.warnOfBindings();
+    this.warnOfSkippedInterceptors(own);
+  }
+
+  /** All users share the entry of a public route, so a skipped interceptor may be one that hides fields from some. */
+  private warnOfSkippedInterceptors(routes: readonly CachedRoute[]): void {
+    const routesBySkipped = new Map<string, string[]>();
+    for (const route of routes.filter((each) => each.options.public === true && !isWrapped(each))) {
+      const skipped = this.survey
+        .interceptorsBehindGlobalBinding(route, this.cache)
+        // The cache runs this one itself, before the lookup.
+        .filter((name) => name !== languageInterceptor)
+        .join(', ');
+      if (skipped !== '') routesBySkipped.set(skipped, [...(routesBySkipped.get(skipped) ?? []), route.name]);
+    }
+    if (routesBySkipped.size === 0) return;
+    const findings = [...routesBySkipped].map(([skipped, names]) => `Hits of ${names.join(', ')} skip ${skipped}. `);
+    new Logger('CoherentCache').warn(
+      `CacheInterceptor is bound globally, so later interceptors do not run on the hits of public routes. ${findings.join('')}` +
+        'Every caller receives their output for the first one, which is safe only if they check no permission and hide no field. ' +
+        'To run them on hits too, remove the global binding, and bind CacheInterceptor to each cached handler after its other interceptors',
+    );
   }
 
   private warnOfBindings(): void {
