@@ -4,7 +4,7 @@ import { ForbiddenException, StreamableFile } from '@nestjs/common';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
 import { createGate } from '@quorumkit/cache/testing';
-import { type TestBed, until, type Response } from './test-bed.js';
+import { type TestBed, until, type Response, type Route } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 
 const price = 'select price from toys where id = 1';
@@ -43,6 +43,62 @@ const price = 'select price from toys where id = 1';
           const { status, isHit, headers } = await get(route);
           expect({ status, isHit, ...Object.fromEntries(headers) }).toMatchObject({ ...expected, isHit: false });
         }
+      });
+
+      describe('if the fresh response has a header of its caller', () => {
+        const browser = { cookie: 'a=b' };
+
+        /** Caches a public route for an anonymous caller, and ages its entry until the next hit is compared. */
+        async function startRenewing() {
+          const outside = { discount: 0 };
+          const handler: Route['handler'] = async ({ headers }, response) => {
+            response.header('x-renewed', headers['cookie'] ?? 'nothing');
+            return Number(await bed.read(price)) - outside.discount;
+          };
+          const instance = await bed.start({ platform, routes: { price: { handler, public: true } } });
+          await instance.warm('price');
+          instance.advanceClock(5000);
+          return { ...instance, outside };
+        }
+
+        it('finds no mismatch in that header', async () => {
+          const { get, cache } = await startRenewing();
+
+          expect(await get('price', browser)).toMatchObject({ value: 10, isHit: true });
+          expect((await get('price')).headers.get('x-renewed')).toBe('nothing');
+          expect(cache.stats()).toMatchObject({ verified: 1, mismatches: 0 });
+        });
+
+        it('finds a changed body, also during the probation, and stores no such response', async () => {
+          const { get, cache, outside } = await startRenewing();
+
+          outside.discount = 1;
+          expect(await get('price', browser)).toMatchObject({
+            value: 9,
+            cacheStatus: expect.stringContaining('=header'),
+          });
+          expect((await get('price')).headers.get('x-renewed')).toBe('nothing');
+          await get('price', browser);
+          expect(cache.stats().mismatches).toBe(1);
+
+          await get('price');
+          outside.discount = 2;
+          await get('price', browser);
+          expect(cache.stats().mismatches).toBe(2);
+        });
+
+        it('does not pause the route for other callers', async () => {
+          const { get, advanceClock } = await startRenewing();
+
+          for (let count = 0; count < 210; count++) await get('price?other', browser);
+          advanceClock(5000);
+          await get('price?other', browser);
+
+          expect([(await get('price')).isHit, bed.logged(/not cached/)]).toEqual([
+            true,
+            [expect.stringContaining('storeHeaders')],
+          ]);
+        });
       });
 
       it('keeps serving an unchanged file from the cache', async () => {

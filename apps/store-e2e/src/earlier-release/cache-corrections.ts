@@ -31,6 +31,7 @@ type Changes = Readonly<Record<string, readonly [before: unknown, now: unknown]>
 
 const upTo050 = ['0.3.0', '0.4.0', '0.5.0'];
 const upTo060 = [...upTo050, '0.6.0'];
+const upTo070 = [...upTo060, '0.7.0'];
 
 /** Requires exactly these changes in the named scripts of `libs/cache/test/releases/interactions.ts`. */
 function changes(wrongResult: string, scripts: Readonly<Record<string, Changes>>, releases = upTo050): Correction[] {
@@ -250,6 +251,11 @@ const corrections: readonly Correction[] = [
     'A route outlived the ttlMs of its wrap.',
     { 'a wrap with ttlMs in a route': { 'plain again': lostHit('10') } },
     upTo060,
+  ),
+  ...changes(
+    "A caller received another caller's token in a response header.",
+    { 'a renewed token on a public route': { bob: lostHit('10') } },
+    upTo070,
   ),
   ...(hasPostgres
     ? [

@@ -55,6 +55,7 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * An exception from the handler is never cached. Neither is a response that has any of the following:
  *
  * - A cookie that the handler set, or a change to `request.session`.
+ * - A header that may belong to one caller, unless {@link CachedOptions.storeHeaders} lists it.
  * - `Cache-Control: no-store`, or `Cache-Control: private` on a route that is not private.
  * - `Vary: *`, or a `Vary` header that adds a well-known or ignored header to the route's key for the first time.
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
@@ -66,7 +67,7 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - An empty body, if the method is HEAD.
  *
  * Such a response goes only to the request that produced it. Requests that were waiting for the same load each run the
- * handler themselves.
+ * handler themselves. They also do if the handler throws after its own client has disconnected.
  *
  * A request with a body bypasses the cache. Each language that nestjs-i18n resolves has its own entries.
  *

@@ -82,6 +82,22 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly ignoreHeaders?: readonly string[];
   /**
+   * Response headers that every caller who shares the entry may receive, such as `X-Page`. The names are
+   * case-insensitive. Without this list, a response is neither stored nor shared if its load has set a header other
+   * than a content header, and one of these conditions holds:
+   *
+   * - The request has `Authorization`, `Cookie` or `user`.
+   * - The header's name contains `authorization`, `token`, `session`, `csrf`, `xsrf` or `jwt`, or has `auth` as a part
+   *   between hyphens.
+   *
+   * The content headers are `Content-*`, `Access-Control-*`, `*Cache-Control`, `ETag`, `Last-Modified`, `Expires`,
+   * `Pragma`, `Vary`, `Age`, `Date`, `Location`, `Link`, `Accept-Ranges`, `Server-Timing`, `X-Response-Time` and
+   * `X-Total-Count`. Headers from `@Header`, a middleware or a guard are set outside the load, so they need no listing.
+   *
+   * The option lifts only this rule, so a response with `Set-Cookie` is never shared.
+   */
+  readonly storeHeaders?: readonly string[];
+  /**
    * The groups that the route's entries belong to. To add groups that depend on the loaded data, call
    * {@link CoherentCache.dependsOn}.
    */
@@ -250,10 +266,13 @@ function checked(options: CachedOptions, where: string): CachedOptions {
   for (const name of ['tables', 'ignoreTables'] as const) check.names(name, options[name]);
   check.integer('maxStalenessMs', options.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 });
   const ignoreHeaders = check.names('ignoreHeaders', options.ignoreHeaders)?.map((name) => name.toLowerCase());
+  const storeHeaders = check.names('storeHeaders', options.storeHeaders)?.map((name) => name.toLowerCase());
+  check.must(!storeHeaders?.some((name) => name.includes('*')), 'storeHeaders must list whole names, without *');
   if (check.problems.length > 0) throw new CacheOptionsError(where, check.problems);
   return Object.freeze({
     ...options,
     ...(vary && { vary: Object.freeze(vary) }),
     ...(ignoreHeaders && { ignoreHeaders: Object.freeze(ignoreHeaders) }),
+    ...(storeHeaders && { storeHeaders: Object.freeze(storeHeaders) }),
   });
 }

@@ -20,8 +20,9 @@ import {
 import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom, Versioned } from '../serving/loaded.js';
 import type { CachedOptions } from './cached.decorator.js';
+import { callerHeadersIn } from './caller-headers.js';
 import { nodeRequestOf } from './node-request.js';
-import { noteMiss, routeNameOf } from './request-key.js';
+import { identityIn, noteMiss, routeNameOf } from './request-key.js';
 import type { RequestState } from './request-state.js';
 import { learnVary } from './route-headers.js';
 import { HandlerCall, type CallingRequest } from './unwrapped-handler.js';
@@ -62,6 +63,7 @@ export async function runHandler(
   noteMiss(runtime, options, exchange.request, key);
   record.begin();
   const statusBefore = record.status;
+  const identityBefore = identityIn(exchange.request, {});
   const result: unknown = await lastValueFrom(handlerResult(exchange, next));
   const set = exchange.hasResponded ? undefined : record.changes();
   const because = reasonNotToShare(exchange, { result, set, statusBefore }) ?? reasonInState(runtime, state, options);
@@ -71,7 +73,11 @@ export async function runHandler(
   }
   if (!exchange.hasResponded && !learnVary(runtime, { key, options, response, varyBefore: record.varyBefore, set }))
     throw new UnshareableResponse('vary', request, result);
-  const loaded = loadedFrom(result);
+  // An inner interceptor may set `request.user`, or remove the credentials that it has used.
+  const caller = (identityBefore ?? identityIn(exchange.request, {})) === undefined ? 'anonymous' : 'identified';
+  const names = callerHeadersIn(set, options, caller);
+  const callerHeaders = names.length === 0 ? undefined : { names, route: routeNameOf(options), result };
+  const loaded = { ...loadedFrom(result), callerHeaders };
   if (loaded.absent === true) return loaded;
   const { value } = loaded;
   if (!isReadOnce(value)) return { ...loaded, response: set };

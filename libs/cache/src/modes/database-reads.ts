@@ -4,10 +4,11 @@ import { remove } from '../core/held-entries.js';
 import { nextTick } from '../core/recent-changes.js';
 import type { Reader } from '../serving/cache-mode.js';
 import type { CacheStore } from '../serving/cache-store.js';
-import { compareResults, compareWithError, inconclusive } from '../serving/difference.js';
+import { compareResults, inconclusive } from '../serving/difference.js';
 import type { FollowedDatabase } from '../serving/followed-database.js';
 import { type ReadRequest, type HitDecision, type Served, countHit } from '../serving/read-request.js';
 import type { Payload } from '../serving/response/payload.js';
+import { compareWithFailure } from '../serving/verification.js';
 
 /** The steps that a followed database adds to a read: the poll, pausing, the periodic check and probation. */
 export class DatabaseReads {
@@ -70,7 +71,8 @@ export class DatabaseReads {
     // A result that was not stored may have been read before a write that the previous one reflects.
     const compare = ({ entry, as }: Served) =>
       as.kind === 'forward' && as.verdict === 'stored' ? compareResults(previous, entry, how) : inconclusive;
-    await this.database.check(key, previous, since, () => pending.then(compare, compareWithError));
+    const compareFailure = (error: unknown) => compareWithFailure(this.store, previous, error, how);
+    await this.database.check(key, previous, since, () => pending.then(compare, compareFailure));
     return pending;
   }
 }

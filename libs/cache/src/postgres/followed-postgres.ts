@@ -11,6 +11,7 @@ import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import type { Comparison } from '../serving/difference.js';
 import type { FollowedDatabase, TrackedTerms } from '../serving/followed-database.js';
+import { callerHeadersOf } from '../serving/load-result.js';
 import type { RouteOptions } from '../serving/look-up-terms.js';
 import type { CachingBlocker } from './catalog.js';
 import { anyTable, dependenciesOf, lateStatementBlocker } from './dependencies.js';
@@ -149,7 +150,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     if (blocker !== undefined && !isRoute)
       own.outer?.add({ kind: 'entry', tables: [], blockers: [blocker], startedAt, endedAt: this.tick() });
     const readAt = new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick]));
-    if (!isReported)
+    // A response that belongs to its caller is not stored, and says nothing about the hits of other callers.
+    if (!isReported || (blocker === undefined && callerHeadersOf(loaded) !== undefined))
       return { loaded, readAt, isUncacheable: blocker !== undefined, isPaused, storedAs: () => undefined };
 
     const name = terms.route ?? `wrap(${collectionOf(key)})`;

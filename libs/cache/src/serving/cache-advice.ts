@@ -79,15 +79,22 @@ export class CacheAdvice {
   }
 
   changedLocals(options: Route, route: string, locals: readonly string[]): void {
-    const names = locals
-      .slice(0, 10)
-      .map((name) => JSON.stringify(name.slice(0, 100)))
-      .join(', ');
+    const names = quoted(locals);
     this.once(
       `local ${route}`,
       `A response of ${route} was not cached, because ${names} changed while the handler ran. ` +
         'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
         `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule${this.bindingHints.get(options) ?? ''}`,
+    );
+  }
+
+  callerHeaders(route: string, headers: readonly string[]): void {
+    const names = quoted(headers);
+    this.once(
+      `header ${route}`,
+      `A response of ${route} was not cached, because its load set ${names}, which may belong to one caller. ` +
+        'Set such a header in a middleware or a guard, which also run on hits. ' +
+        `If every caller who shares the entry may receive it, set storeHeaders: [${names}] in @Cached`,
     );
   }
 
@@ -198,4 +205,11 @@ export class CacheAdvice {
     this.given.add(topic);
     this.logger.warn(text);
   }
+}
+
+function quoted(names: readonly string[]): string {
+  return names
+    .slice(0, 10)
+    .map((name) => JSON.stringify(name.slice(0, 100)))
+    .join(', ');
 }

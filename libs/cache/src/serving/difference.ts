@@ -9,6 +9,7 @@ import { BufferedStream } from './response/streamed-body.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 
 type Result = { readonly kind: 'value'; readonly value: Payload } | { readonly kind: 'absence' };
+type FreshResult = Result & { readonly callerHeaders?: readonly string[] };
 
 /**
  * The outcome of comparing a cached result with a fresh one. `path` names a property of the body, or a header. It is
@@ -23,7 +24,7 @@ export const inconclusive: Comparison = { kind: 'inconclusive' };
 const timingHeaders: ReadonlySet<string> = new Set(['date', 'expires', 'server-timing', 'x-response-time']);
 
 /** Compares what a client would get from two results: the status, the body and the headers that the handler set. */
-export function compareResults(cached: Result, fresh: Result, { mayKeepJson }: LookUp): Comparison {
+export function compareResults(cached: Result, fresh: FreshResult, { mayKeepJson }: LookUp): Comparison {
   const path = differenceOf(cached, fresh, mayKeepJson === true ? jsonDifference : valueDifference);
   return path === undefined ? { kind: 'equal' } : { kind: 'different', path };
 }
@@ -55,17 +56,17 @@ export function statusOf(error: unknown): number | undefined {
   return typeof statusCode === 'number' ? statusCode : undefined;
 }
 
-function differenceOf(cached: Result, fresh: Result, bodyDifference: typeof valueDifference): string | undefined {
+function differenceOf(cached: Result, fresh: FreshResult, bodyDifference: typeof valueDifference): string | undefined {
   if (cached.kind === 'absence' || fresh.kind === 'absence') return cached.kind === fresh.kind ? undefined : '';
   const [one, other] = [cached.value, fresh.value];
   if (one.response?.status !== other.response?.status) return '';
-  return bodyDifference(one, other) ?? headerDifference(one, other);
+  return bodyDifference(one, other) ?? headerDifference(one, other, fresh.callerHeaders ?? []);
 }
 
-function headerDifference(one: Payload, other: Payload): string | undefined {
+function headerDifference(one: Payload, other: Payload, ignored: readonly string[]): string | undefined {
   const [left, right] = [one.response?.headers, other.response?.headers];
   const name = [...(left?.keys() ?? []), ...(right?.keys() ?? [])]
-    .filter((each) => !timingHeaders.has(each))
+    .filter((each) => !timingHeaders.has(each) && !ignored.includes(each))
     .find(
       (each) => left?.has(each) !== right?.has(each) || left?.get(each)?.toString() !== right?.get(each)?.toString(),
     );

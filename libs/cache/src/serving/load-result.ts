@@ -9,12 +9,26 @@ import { Payload, type Approval, type Audience } from './response/payload.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 
+/** The headers of a load that may belong to its caller, so that no other request may receive its response. */
+export interface CallerHeaders {
+  readonly names: readonly string[];
+  readonly route: string;
+  /** What the handler returned. */
+  readonly result: unknown;
+}
+
 /** The result of running a handler: the body, and the status and headers that the handler set. */
 export type LoadedResponse = Loaded<unknown> & {
   readonly response?: CachedResponse | undefined;
   readonly audience?: Audience | undefined;
   readonly approval?: Approval | undefined;
+  readonly callerHeaders?: CallerHeaders | undefined;
 };
+
+/** Accepts any value, because a load function of the application may break its contract. */
+export function callerHeadersOf(loaded: unknown): CallerHeaders | undefined {
+  return (Object(loaded) as LoadedResponse).callerHeaders;
+}
 
 /**
  * The estimated memory overhead of a cache entry (`entryBytes`), and the additional overhead for each invalidation

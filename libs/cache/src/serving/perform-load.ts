@@ -1,17 +1,34 @@
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import type { LoadResult, RetentionOptions } from '../core/coherent-cache.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
+import type { TrackedLoad } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, LoadScope, runLoad } from './call-context.js';
 import { groupKeys } from './group-keys.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import { UncopyableError } from './response/copy.js';
 import type { Payload } from './response/payload.js';
-import { toResult } from './load-result.js';
+import { BufferedStream } from './response/streamed-body.js';
+import { callerHeadersOf, toResult } from './load-result.js';
 import type { Loaded } from './loaded.js';
 import { dependentTtlOf, type LookUp } from './look-up-terms.js';
 
-export type PerformedLoad = LoadResult<Payload> & { readonly isUncacheable?: boolean };
+export type PerformedLoad = LoadResult<Payload> & {
+  readonly isUncacheable?: boolean;
+  /** The response headers that may belong to the load's caller. A comparison ignores them. */
+  readonly callerHeaders?: readonly string[];
+};
+
+/** A response that is unshareable only because of its headers. The rest of it can still be compared with an entry. */
+export class ResponseForCaller extends UnshareableResponse {
+  constructor(
+    request: object,
+    result: unknown,
+    readonly load: PerformedLoad,
+  ) {
+    super('header', request, result);
+  }
+}
 
 export interface RequestedLoad {
   readonly key: CacheKey;
@@ -52,24 +69,50 @@ export async function performLoad(
       }),
       dependentTtlMs: dependentTtlOf(how, scope.inheritedTtlMs),
     };
-    if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
-    const { readAt, isUncacheable, isPaused } = tracked;
-    // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.
-    const ownGroups = [...(result.groups ?? [])];
-    tracked.storedAs(ownGroups);
-    return {
-      ...result,
-      groups: ownGroups,
-      groupsReadAt: readAt,
-      isUncacheable,
-      ...((isUncacheable || isPaused) && { bytes: Infinity }),
-    };
+    const performed =
+      tracked === undefined ? { ...result, version: scope.versionOf(result.version) } : withReads(result, tracked);
+    return checkCallerHeaders(runtime, how.request ?? load, loaded, performed);
   } catch (error) {
     if (!(error instanceof UncopyableError)) throw error;
     advice.uncopyable(key, error, how.routeOptions);
     currentLoad()?.add(groupKeys(key, groups, loaded.groups));
     throw new UnshareableResponse('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
   }
+}
+
+function withReads(result: LoadResult<Payload>, tracked: TrackedLoad<unknown>): PerformedLoad {
+  const { readAt, isUncacheable, isPaused } = tracked;
+  // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.
+  const groups = [...(result.groups ?? [])];
+  tracked.storedAs(groups);
+  return {
+    ...result,
+    groups,
+    groupsReadAt: readAt,
+    isUncacheable,
+    ...((isUncacheable || isPaused) && { bytes: Infinity }),
+  };
+}
+
+/**
+ * This check comes last, because its warning advises `storeHeaders`, which helps only if nothing else prevents sharing.
+ *
+ * @throws ResponseForCaller if the result would otherwise be shared with headers that may belong to its caller.
+ */
+function checkCallerHeaders(
+  { advice }: CacheRuntime,
+  request: object,
+  loaded: Loaded<unknown>,
+  performed: PerformedLoad,
+): PerformedLoad {
+  const headers = callerHeadersOf(loaded);
+  if (headers === undefined) return performed;
+  const load = { ...performed, callerHeaders: headers.names };
+  if (load.isUncacheable === true) return load;
+  advice.callerHeaders(headers.route, headers.names);
+  // Buffering has consumed the handler's own stream.
+  const body = loaded.absent === true ? undefined : loaded.value;
+  throw new ResponseForCaller(request, body instanceof BufferedStream ? body.again() : headers.result, load);
 }
 
 /** Shortens the lifetime of an entry without its own `ttlMs` to the one that its load has inherited. */

@@ -2,13 +2,14 @@ import { Logger } from '@nestjs/common';
 
 import { baseOf } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
-import type { LoadResult } from '../core/coherent-cache.js';
 import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
 import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
+import type { CacheStore } from './cache-store.js';
 import { compareResults, compareWithError, inconclusive, statusOf, type Comparison } from './difference.js';
-import { performLoad } from './perform-load.js';
+import type { LookUp } from './look-up-terms.js';
+import { performLoad, ResponseForCaller, type PerformedLoad } from './perform-load.js';
 import type { ReadRequest } from './read-request.js';
 import type { Payload } from './response/payload.js';
 import { destroyBody } from './response/streamed-body.js';
@@ -42,13 +43,8 @@ export async function compareWithLoad(
   request: ReadRequest,
 ): Promise<Comparison> {
   const { key, how } = request;
-  const { changes } = runtime.state;
-  // Skip the comparison if the reload read a table, for example in a guard, before that table's latest write. The
-  // reloaded value is then older than the cached entry.
-  const isOutdated = ({ groupsReadAt }: LoadResult<Payload>): boolean =>
-    [...(groupsReadAt ?? [])].some(([group, tick]) => groupChangedSince(changes, tick, [group]));
   const comparison = await performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs)).then(
-    (fresh) => (isOutdated(fresh) ? inconclusive : compareResults(entry, fresh, how)),
+    (fresh) => compareWithFresh(runtime, entry, fresh, how),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);
       // An exception filter may turn an error without a status into a 4xx, and a handler may have sent a redirect
@@ -58,11 +54,36 @@ export async function compareWithLoad(
           ? error.because === 'sent'
           : statusOf(error) === undefined && (how.keep?.staleIfErrorMs ?? 0) === 0;
       if (isInDoubt && heldUnder(runtime.state, key) === entry) remove(runtime.state, key);
-      return compareWithError(error);
+      return compareWithFailure(runtime, entry, error, how);
     },
   );
   runtime.counters.verified += 1;
   return comparison;
+}
+
+/** Compares an entry with a load that has stored nothing, because it failed or its response cannot be shared. */
+export function compareWithFailure(
+  store: Pick<CacheStore, 'state'>,
+  entry: Entry<Payload>,
+  error: unknown,
+  how: LookUp,
+): Comparison {
+  return error instanceof ResponseForCaller ? compareWithFresh(store, entry, error.load, how) : compareWithError(error);
+}
+
+/**
+ * The comparison is inconclusive if the load read a table, for example in a guard, before that table's latest write.
+ * The loaded value is then older than the entry.
+ */
+function compareWithFresh(
+  { state }: Pick<CacheStore, 'state'>,
+  entry: Entry<Payload>,
+  fresh: PerformedLoad,
+  how: LookUp,
+): Comparison {
+  const reads = [...(fresh.groupsReadAt ?? [])];
+  const isOutdated = reads.some(([group, tick]) => groupChangedSince(state.changes, tick, [group]));
+  return isOutdated ? inconclusive : compareResults(entry, fresh, how);
 }
 
 /**

@@ -3,7 +3,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { CACHE_MANAGER, CacheInterceptor as NestInterceptor, CacheKey, type Cache } from '@nestjs/cache-manager';
-import { Controller, ForbiddenException, Get, Req, UseGuards, UseInterceptors, type CanActivate } from '@nestjs/common';
+import {
+  Controller,
+  ForbiddenException,
+  Get,
+  Req,
+  UseGuards,
+  UseInterceptors,
+  type CanActivate,
+  type NestInterceptor as NestInterceptorType,
+} from '@nestjs/common';
 import { APP_GUARD } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { LeaderModule } from '@quorumkit/leader';
@@ -195,6 +204,18 @@ export const interactions: Readonly<Record<string, Script>> = {
     await session.browse('price');
     banner = 'sale';
     await session.browse('price');
+  },
+
+  'a renewed token on a public route': async (session) => {
+    const renew: NestInterceptorType = {
+      intercept(context, next) {
+        const http = context.switchToHttp();
+        http.getResponse().header('x-auth-token', http.getRequest().headers.authorization);
+        return next.handle();
+      },
+    };
+    await open(session, { price: [[UseInterceptors(renew), cached({ public: true })], price] });
+    for (const caller of ['ann', 'bob']) await session.read(caller, 'price', { authorization: caller });
   },
 
   'two routes with one key': twoRoutes({}),

@@ -2,7 +2,7 @@ import type { CachedResponse } from './cached-response.js';
 
 /** The reason why a response must not be shared with other clients. */
 export type UnshareableReason =
-  'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable' | 'locals' | 'sent' | 'head';
+  'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable' | 'locals' | 'sent' | 'head' | 'header';
 
 /** Describes each reason why a response must not be shared between clients, for logs and error messages. */
 export const unshareableReasons = {
@@ -15,6 +15,7 @@ export const unshareableReasons = {
   locals: 'the handler changes res.locals or the request, which a template or an outer interceptor may read',
   sent: 'the response was sent before the handler returned',
   head: 'the handler returned no body for HEAD, and GET may need one',
+  header: 'the load sets a header that may belong to one caller',
 } as const satisfies Record<UnshareableReason, string>;
 
 /**
