@@ -9,6 +9,8 @@ import { type StoredJob, listsWith } from '../../test/jobs/stored-jobs.js';
 const now = Date.UTC(2030, 0, 1);
 const hourMs = 3_600_000;
 const failed: StoredRow = { dueAt: now - 9000, outcome: 'failed', attempt: 1, endedAt: now - 8000 };
+const details = { stack: 'Error: jam 2', earlierErrors: ['jam 1'] };
+const detailed: StoredRow = { ...failed, ...details };
 const done: StoredRow = { dueAt: now - 2000, outcome: 'done', attempt: 1, endedAt: now - 1000 };
 const queued: StoredRow = { dueAt: now - 5000, outcome: 'waiting', attempt: 0 };
 const running: StoredRow = { dueAt: now - 7000, outcome: 'running', attempt: 1 };
@@ -76,4 +78,24 @@ it('the job list returns the same schedules and history rows with and without pa
 
   expect(pages.flat()).toEqual(listJobs([lists], {}));
   expect(lists.history({ job: 'a' }, 7)).toEqual(lists.history({ job: 'a' })?.slice(0, 7));
+});
+
+it.each<[string, 'current' | 'last', StoredJob]>([
+  ['has failed', 'last', { history: [detailed] }],
+  ['waits for a retry', 'current', { open: [{ ...detailed, retryAt: now + 1 }] }],
+])('a status has readable failure details, which its copies omit, if the run %s', (_, field, job) => {
+  const lists = listsWith({ report: job, sync: { isHandler: true }, 'sync/a': job }, now);
+
+  const statuses = [...listJobs([lists], {}), ...listJobs([lists], { limit: 9 })];
+
+  const rows = statuses.flatMap((status) => status[field] ?? []);
+  // The entry of a handler has the last row of its schedules, but no current row.
+  expect(rows).toHaveLength(field === 'last' ? 6 : 4);
+  for (const row of rows) {
+    expect({ stack: row.stack, earlierErrors: row.earlierErrors }).toEqual(details);
+    expect(JSON.stringify([row, { ...row }, structuredClone(row)])).not.toMatch(/stack|earlierErrors/);
+    // Applications written for 0.7.0 remove the details themselves.
+    expect([Reflect.set(row, 'stack', undefined), Reflect.deleteProperty(row, 'earlierErrors')]).toEqual([true, true]);
+  }
+  expect({ ...lists.history({ job: 'sync' })?.[0] }).toMatchObject(details);
 });

@@ -4,7 +4,7 @@ import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { FirstItems } from './first-items.js';
 import { type Conditions, conditionsOf } from './job-conditions.js';
 import type { JobCondition, JobRow, JobStatus, WaitReason } from './job-views.js';
-import { dateOf, showJob, showRow } from './show-job.js';
+import { dateOf, showJob, showRow, showStatusRow } from './show-job.js';
 
 export interface JobFilter {
   readonly name?: string | undefined;
@@ -195,7 +195,7 @@ class Tally {
     return {
       ...handler,
       nextDueAt: handler.isOnLeader ? dateOf(this.nextDueAt) : null,
-      last: last === undefined ? null : showRow(last.row, targetOf(last.name).id),
+      last: last === undefined ? null : showStatusRow(last.row, targetOf(last.name).id),
       lastSuccessAt: dateOf(this.lastSuccessAt),
       ...((counts.failing > 0 || handler.problem !== undefined) && { failing: true }),
       schedules: { ...counts, waitingFor, waitingSince: dateOf(this.waitingSince), concurrency },

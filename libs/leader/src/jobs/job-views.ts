@@ -98,7 +98,13 @@ export interface JobRow {
    * The stack of the run's last failure, also if a retry has succeeded since. It is absent if that failure had none, as
    * with a timeout. Together with `earlierErrors` it has at most 1 KiB, and the frames of libraries are omitted first.
    *
+   * It consists of the error's name and message at the time of the failure, and its frames. Other text in `error.stack`
+   * is not stored.
+   *
    * A group's history keeps 4 MiB of these two fields. Beyond that, older rows lose them.
+   *
+   * In `current` and `last` of a `JobStatus`, both fields are readable but not enumerable, so JSON and copies of the
+   * row omit them. To get them, name them, as in `{ ...last, stack: last.stack }`, or use `LeaderJobs.history`.
    */
   readonly stack?: string;
   /** The shortened error texts of up to three attempts before the last one, oldest first. */

@@ -41,8 +41,8 @@ export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, 
     nextDueAt: isOnLeader ? dateOf(state.nextDueAt) : null,
     paused,
     stopped: (handler ?? state).isStopped === true,
-    current: current === undefined ? null : showRow(current, id),
-    last: last === undefined ? null : showRow(last, id),
+    current: current === undefined ? null : showStatusRow(current, id),
+    last: last === undefined ? null : showStatusRow(last, id),
     lastSuccessAt: dateOf(state.lastSuccessAt),
   };
   const problem = state.problem ?? dataProblem;
@@ -73,6 +73,17 @@ export function showRow(row: StoredRow, id?: string): JobRow {
   const { stack, earlierErrors } = row.outcome === 'running' ? failureDetails(row.ownership?.previous) : row;
   if (stack !== undefined) shown.stack = stack;
   if (earlierErrors !== undefined) shown.earlierErrors = earlierErrors;
+  return shown;
+}
+
+/**
+ * Converts the `current` or `last` row of a status. Applications publish statuses, so the failure details are not
+ * enumerable. A `toJSON` method would not protect a copy of the row.
+ */
+export function showStatusRow(row: StoredRow, id?: string): JobRow {
+  const shown = showRow(row, id);
+  if (shown.stack !== undefined) Object.defineProperty(shown, 'stack', { enumerable: false });
+  if (shown.earlierErrors !== undefined) Object.defineProperty(shown, 'earlierErrors', { enumerable: false });
   return shown;
 }
 

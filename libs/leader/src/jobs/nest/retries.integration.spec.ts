@@ -10,6 +10,7 @@ import {
   start,
   stop,
 } from '../../../test/jobs/job-application.js';
+import type { JobRow } from '../job-views.js';
 import { NonRetryableError } from '../non-retryable-error.js';
 
 describe('a job with retryDelayMaxMs', () => {
@@ -76,11 +77,13 @@ describe('a run whose first four attempts have thrown', () => {
     ['times out', () => sleep(1500), { outcome: 'failed' }, undefined],
   ])('keeps the details across a restart if the fifth %s', async (_, last, expected, stack) => {
     let running: unknown;
+    let current: JobRow | null | undefined;
     const job = everyTenSeconds(
       { retries: 4, retryDelayMs: 10, timeoutMs: 1000 },
       async (_fence, _signal, { attempt }) => {
         if (attempt < 5) throw new Error(`jam ${attempt}`);
         [running] = await jobs.history('report');
+        current = (await jobs.list())[0]?.current;
         return last();
       },
     );
@@ -93,6 +96,8 @@ describe('a run whose first four attempts have thrown', () => {
     const [row] = await finished(jobs.history('report'));
     const earlierErrors = ['jam 2', 'jam 3', 'jam 4'];
     expect(running).toMatchObject({ outcome: 'running', error: null, stack: stackOf(4), earlierErrors });
+    expect([current?.stack, current?.earlierErrors]).toEqual([stackOf(4), earlierErrors]);
+    expect(JSON.stringify(current)).not.toMatch(/stack|earlierErrors/);
     expect(row).toMatchObject({ ...expected, earlierErrors });
     expect(row?.stack).toEqual(stack);
   });

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { Get, Injectable, type OnModuleInit, Post, Req, Res } from '@nestjs/common';
 import { ModuleRef, ModulesContainer } from '@nestjs/core';
 import { type JobLists, titleOf } from '../job-lists.js';
-import type { JobCondition } from '../job-views.js';
+import type { JobCondition, JobRow } from '../job-views.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { continueTrace } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
@@ -85,8 +85,8 @@ export class JobsController implements OnModuleInit {
 
   @Get('list')
   list(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    return sendJson(request, reply, ({ group, name, search, only, schedules, limit, offset }) =>
-      this.jobs.list({
+    return sendJson(request, reply, async ({ group, name, search, only, schedules, limit, offset }) => {
+      const jobs = await this.jobs.list({
         group,
         name,
         search,
@@ -94,8 +94,9 @@ export class JobsController implements OnModuleInit {
         schedules: booleanOf('schedules', schedules),
         limit: numberOf(limit),
         offset: numberOf(offset),
-      }),
-    );
+      });
+      return jobs.map((job) => ({ ...job, current: withDetails(job.current), last: withDetails(job.last) }));
+    });
   }
 
   @Get('groups')
@@ -168,6 +169,11 @@ export class JobsController implements OnModuleInit {
 async function summaryOf({ config, election, jobs }: HostedGroup): Promise<GroupSummary> {
   const waitingRequests = (await jobs.waitingRequests()) ?? null;
   return { name: config.name, leader: election.state().leader ?? null, unassigned: jobs.unassigned, waitingRequests };
+}
+
+/** Copies a row of a status, so that its JSON includes the failure details, which are not enumerable. */
+function withDetails(row: JobRow | null): object | null {
+  return row && { ...row, stack: row.stack, earlierErrors: row.earlierErrors };
 }
 
 function required(name: string | undefined): string {

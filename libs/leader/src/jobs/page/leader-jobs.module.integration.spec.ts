@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
@@ -17,6 +18,7 @@ import { map } from 'rxjs';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
+import type { JobRun } from '../job-views.js';
 import { LeaderCron } from '../nest/leader-cron.decorator.js';
 import { LeaderJobs } from '../nest/leader-jobs.js';
 import { LeaderJobsModule, type LeaderJobsModuleOptions } from './leader-jobs.module.js';
@@ -25,6 +27,12 @@ const oddName = `../"><i>?&#%${'ü'.repeat(150)}`;
 
 @Injectable()
 class Reports {
+  @LeaderCron('main', '0 3 29 2 *', { name: 'flaky', retries: 2, retryDelayMs: 0 })
+  retry(_fence: unknown, signal: AbortSignal, { attempt }: JobRun): Promise<unknown> {
+    if (attempt < 3) throw new Error(`jam ${attempt}`);
+    return once(signal, 'abort');
+  }
+
   @LeaderCron('main', '0 3 29 2 *', { name: 'report' })
   write(): void {}
 
@@ -149,7 +157,7 @@ describe.each([
     app.enableCors({ origin: true, credentials: true });
     await app.listen(0, '127.0.0.1');
     origin = await app.getUrl();
-    while ((await app.get(LeaderJobs).list()).length < 3) await sleep(2);
+    while ((await app.get(LeaderJobs).list()).length < 4) await sleep(2);
   });
   afterAll(() => app.close());
 
@@ -192,7 +200,7 @@ describe.each([
   );
 
   it('paginates the job list across groups', async () => {
-    expect(await json('GET /list?limit=2&offset=1')).toMatchObject([
+    expect(await json('GET /list?limit=2&offset=2')).toMatchObject([
       { group: 'main', name: 'report' },
       { group: 'mail', name: 'report' },
     ]);
@@ -241,6 +249,20 @@ describe.each([
     ];
 
     for (const headers of pages) expect((await request(`POST /resume?${report}`, headers)).status).toBe(200);
+  });
+
+  it('includes the failure details of the current and the last run in /list', async () => {
+    const jobs = app.get(LeaderJobs);
+    await jobs.run('flaky');
+    while ((await jobs.history('flaky'))[0]?.attempt !== 3) await sleep(2);
+
+    const running = await json('GET /list?name=flaky');
+    await jobs.cancel('flaky');
+    await LeaderTestingModule.outcomeOf(app, 'flaky');
+    const ended = await json('GET /list?name=flaky');
+
+    const details = { stack: expect.stringMatching(/^Error: jam 2\n/), earlierErrors: ['jam 1', 'jam 2'] };
+    expect([running, ended]).toMatchObject([[{ current: details, last: null }], [{ current: null, last: details }]]);
   });
 
   it('HTML-escapes job names, keys, errors, stacks and search terms', async () => {
