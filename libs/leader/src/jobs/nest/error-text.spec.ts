@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { errorText, stackText } from './error-text.js';
+import { errorText } from './error-text.js';
 
 const rejected = (address: string) => new Error(`connect ECONNREFUSED ${address}`);
 const cyclic = new Error('again');
@@ -22,11 +22,3 @@ it.each([
     expect(errorText(thrown)).toBe(text);
   },
 );
-
-it("a stack ends at the job's method, but keeps the frame that has thrown", () => {
-  const own = '\n    at call (/app/node_modules/@quorumkit/leader/dist/index.js:1:1)';
-  const method = '\n    at Reports.write (/app/reports.js:7:3)';
-
-  expect(stackText(`Error${own}${method}${own}\n    at run (node:async_hooks:1:1)`)).toBe(`Error${own}${method}`);
-  expect([stackText(`Error${own}${own}`), stackText(7)]).toEqual([`Error${own}`, undefined]);
-});

@@ -1,11 +1,9 @@
 import { inspect } from 'node:util';
-import { shortenStack } from '../core/failure-details.js';
 
 const lengthMax = 500;
 /** How many levels of nested `cause` errors are described. The causes may form a cycle. */
 const depthMax = 4;
 const membersMax = 5;
-const schedulerFrame = /^ {4}at .*(?:@quorumkit[\\/]leader[\\/]|node:|<anonymous>\))/;
 
 /** Describes a thrown value for the job's history, including its causes and the members of an `AggregateError`. */
 export function errorText(thrown: unknown): string {
@@ -14,19 +12,29 @@ export function errorText(thrown: unknown): string {
     .replace(/[\ud800-\udbff]$/, '');
 }
 
-/** Returns a stack for the job's history, without the scheduler's frames below the job's method. */
-export function stackText(stack: unknown): string | undefined {
-  if (typeof stack !== 'string') return undefined;
-  const lines = stack.split('\n');
-  while (schedulerFrame.test(lines.at(-1) ?? '') && lines.at(-2)?.startsWith('    at ')) lines.pop();
-  return shortenStack(lines.join('\n'));
+/** Reads a property of a thrown value. If its getter throws, it counts as absent, so that the run is still recorded. */
+export function fieldOf(thrown: unknown, field: keyof AggregateError): unknown {
+  try {
+    return (thrown as Partial<AggregateError> | undefined)?.[field];
+  } catch {
+    return undefined;
+  }
 }
 
 function describe(thrown: unknown, depth: number): string {
+  try {
+    return describeFields(thrown, depth);
+  } catch {
+    return 'an error whose properties cannot be read';
+  }
+}
+
+function describeFields(thrown: unknown, depth: number): string {
   if (typeof thrown === 'string') return thrown;
-  const { name, message, cause, errors } = (thrown ?? {}) as Partial<AggregateError>;
+  const { message } = (thrown ?? {}) as Partial<Error>;
   if (typeof message !== 'string') return inspect(thrown);
-  let text = message === '' ? String(name ?? 'Error') : message;
+  const [name, cause, errors] = (['name', 'cause', 'errors'] as const).map((field) => fieldOf(thrown, field));
+  let text = message === '' ? String((name as string | undefined) ?? 'Error') : message;
   if (depth === depthMax) return text;
   if (Array.isArray(errors) && errors.length > 0) {
     const members = errors.slice(0, membersMax).map((member) => describe(member, depth + 1));

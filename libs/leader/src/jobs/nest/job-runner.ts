@@ -9,7 +9,8 @@ import type { JobEnded, JobRun } from '../job-views.js';
 import { isNonRetryable } from '../non-retryable-error.js';
 import type { AttemptAbort, StartedAttempt } from '../ownership/own-attempts.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
-import { errorText, stackText } from './error-text.js';
+import { loggedStack, storedStack } from './error-stack.js';
+import { errorText, fieldOf } from './error-text.js';
 import type { ScheduledMethod } from './scheduled-method.js';
 import { StallWatch } from './stall-watch.js';
 import { WatchedSignal } from './watched-signal.js';
@@ -221,13 +222,12 @@ export class JobRunner {
   }
 
   private threw({ run, abort, interruption }: Call, thrown: unknown): End {
-    const { name, stack } = (thrown ?? {}) as Partial<Error>;
     const error = errorText(thrown);
-    const isAbort = abort.isAborted && (name === 'AbortError' || thrown === abort.reason);
-    if (!isAbort) this.logger.error(`${this.nameOf(run)} failed: ${error}`, stack);
+    const isAbort = abort.isAborted && (fieldOf(thrown, 'name') === 'AbortError' || thrown === abort.reason);
+    if (!isAbort) this.logger.error(`${this.nameOf(run)} failed: ${error}`, loggedStack(thrown));
     else if (interruption === leadershipEnded)
       this.logger.log(`${this.nameOf(run)} stopped its run because leadership ended`);
-    const failure = { error, stack: stackText(stack) };
+    const failure = { error, stack: storedStack(thrown) };
     if (isNonRetryable(thrown)) return { outcome: 'failed', ...failure, isFinal: true };
     if (interruption === undefined || !(isAbort || abort.isUsed)) return { outcome: 'failed', ...failure };
     return { outcome: 'interrupted', ...(isAbort ? { error: `The signal was aborted. ${interruption}` } : failure) };
