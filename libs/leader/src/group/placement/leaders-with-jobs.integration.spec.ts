@@ -210,6 +210,16 @@ describe.each(shapes('listed', 3))(`a leader with a run that never ends ${inGrou
     expect(group.warnings).toEqual([expect.stringContaining('long')]);
   });
 
+  it('warns that timeoutMs needs a recorded job, and that endless work belongs in a hook', async () => {
+    const { group, begin } = await withLongJob(shape);
+    await begin();
+
+    slowCalls(m1, 800)(group);
+
+    await expectSettled(group, 25_000);
+    expect(group.warnings).toEqual([expect.stringMatching(/"long".*timeoutMs needs record: true.*@OnElected/)]);
+  });
+
   it('leaves links that were slow before the run', async () => {
     const { group, begin } = await withLongJob(shape);
     slowCalls(m1, 800)(group);

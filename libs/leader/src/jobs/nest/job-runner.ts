@@ -11,6 +11,7 @@ import type { AttemptAbort, StartedAttempt } from '../ownership/own-attempts.js'
 import type { Clock, Timer } from '../../primitives/clock.js';
 import { loggedStack, storedStack } from './error-stack.js';
 import { errorText, fieldOf } from './error-text.js';
+import { isRecorded } from './job-options.js';
 import type { ScheduledMethod } from './scheduled-method.js';
 import { StallWatch } from './stall-watch.js';
 import { WatchedSignal } from './watched-signal.js';
@@ -82,9 +83,12 @@ export class JobRunner {
     private readonly logger: LoggerService,
   ) {
     const job = publicName === method.name ? publicName : `${method.name} (job ${JSON.stringify(publicName)})`;
+    const graceAdvice = isRecorded(method)
+      ? '. If the job uses its signal, give it a graceMs that exceeds its usual duration, so that a loss of leadership does not interrupt it'
+      : '';
     this.stalls = new StallWatch(host.clock, (forMs) =>
       logger.warn(
-        `The event loop was blocked for ${forMs} ms while ${job} was running. A stall delays all requests and can end leadership: move long computations to a worker thread, or await between their steps`,
+        `The event loop was blocked for ${forMs} ms while ${job} was running. A stall delays all requests and can end leadership: move long computations to a worker thread, or await between their steps${graceAdvice}`,
       ),
     );
   }

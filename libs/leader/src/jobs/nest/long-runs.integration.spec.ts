@@ -5,6 +5,7 @@ import { OnDeposed } from '../../nest/decorators/leadership-hooks.decorator.js';
 import { electionToken } from '../../nest/tokens.js';
 import type { JobMethod } from './job-method.js';
 import { LeaderCron } from './leader-cron.decorator.js';
+import { LeaderInterval } from './leader-interval.decorator.js';
 import {
   app,
   calls,
@@ -110,6 +111,19 @@ it('a job that blocks the event loop is named in a warning, and is not run a sec
   expect(warnings).toEqual([
     expect.stringContaining('blocked for 1500 ms while Reports.write (job "report") was running'),
   ]);
+});
+
+it.each([
+  ['a cron job', true, LeaderCron('*/10 * * * * *')],
+  ['an interval', false, LeaderInterval(10_000)],
+  ['a recorded interval', true, LeaderInterval(10_000, { record: true })],
+])('the warning about a blocked event loop advises graceMs only if it is valid (%s: %p)', async (_, isValid, job) => {
+  await start([provider(job, () => clock.jump(1500))]);
+
+  await clock.advance(15_000);
+
+  expect(warnings).toEqual([expect.stringContaining('blocked for 1500 ms')]);
+  expect(warnings[0]?.includes('graceMs')).toBe(isValid);
 });
 
 describe('LeaderJobs.cancel', () => {
