@@ -83,12 +83,15 @@ export class LeaderTestingModule {
    * Resolves to a run's history row when it has its final outcome, after any retries. It also resolves if the run
    * fails. Check the row's `outcome`, because a job's error is logged but does not fail the test.
    *
+   * It waits through the job's retry delays, unless timers are faked. Advance fake timers before you await the result.
+   *
    * @param run - Selects the run: the result of `LeaderJobs.run`, or a schedule's `id`, a `dueAt`, or both. If several
    * runs match, the latest counts, even if it has already ended. If none does, the method waits for the first.
    * @throws `UnknownJobError` if the application has no recorded job with this name.
    *
    * @example
    * ```ts
+   * await module.init();
    * const run = await module.get(LeaderJobs).run('nightly');
    * const { outcome, error } = await LeaderTestingModule.outcomeOf(module, 'nightly', run);
    * ```
