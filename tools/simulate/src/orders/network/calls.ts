@@ -73,11 +73,16 @@ export function sendCall<T>(network: Network, call: Call<T>): Promise<T> {
     };
     const fail = (definite: boolean, why: string): void =>
       backTo(() => reject(new ConnectionFailedError(target, { definite, cause: new Error(why) })));
+    // A refused connection proves that nothing was sent, so it cannot occur together with the delivery of a duplicate.
+    let [hasArrived, wasRefused] = [false, false];
     const arrive = (isDelivered: boolean): void => {
+      if (wasRefused) return;
       if (!to.isAlive) {
-        if (isDelivered) fail(true, 'connection refused');
+        wasRefused = isDelivered && !hasArrived;
+        if (isDelivered) fail(wasRefused, wasRefused ? 'connection refused' : 'connection reset');
         return;
       }
+      hasArrived = true;
       world.schedule(world.now, `serve ${what} at ${to.name}`, () => serve(isDelivered), to);
       if (isDelivered) stopWatching = to.onKilled(() => fail(false, 'connection reset'));
     };
