@@ -170,15 +170,23 @@ describe('the recipes for contributors [needs a POSIX shell]', () => {
     expect(await (await fetch(`${store}/products/tux`)).json()).toMatchObject({ data: { brand: 'Acme' } });
   });
 
-  it('end with passing tests, also after a field is added to orders', async () => {
-    edit('libs/contracts/src/orders/order-content.ts', (text) =>
-      text
-        .replaceAll(
-          'readonly note?: string;',
-          '$& @FreeTextProperty({ lengthMax: 20, optional: true }) readonly coupon?: string;',
-        )
-        .replace('since: 3 },', "$& { field: 'coupon', since: 7 },"),
-    );
+  it('add a field to orders, which does not compile without its log version', async () => {
+    const file = 'libs/contracts/src/orders/order-content.ts';
+    const [, field = '', versions = ''] = /\/\/ …\n([^]*)\}\n\n(const .*)/.exec(recipe('order-field')) ?? [];
+    edit(file, (text) => text.replace('readonly note?: string;', `$&\n${field}`));
+    const { status, output } = await run('nx run contracts:build');
+    expect([status === 0, output]).toEqual([false, expect.stringContaining("'coupon' is missing")]);
+
+    edit(file, (text) => text.replace(/^const orderFieldVersions.*/m, versions));
+    await untilPrinted(start('nx serve frontend'), 'The toy store is open');
+    const orders = `http://127.0.0.1:${ports.PORT}/orders`;
+    const placed = await fetch(orders, { method: 'POST', body: '{"name":"tux","quantity":1,"coupon":"SPRING"}' });
+
+    expect(await placed.json()).toEqual({ data: { order_number: 0 } });
+    expect(await (await fetch(`${orders}/0`)).json()).toMatchObject({ data: { coupon: 'SPRING' } });
+  });
+
+  it('end with passing tests', async () => {
     await expectSuccess('nx run docs:reference');
 
     await expectSuccess(

@@ -12,28 +12,34 @@ export const orderQuantityMax = 100_000;
 /** The maximum length of an idempotency key as it is sent: 255 escaped characters and two quotes. */
 const keyLengthMax = 512;
 
-const NoteProperty = (): PropertyDecorator =>
-  FreeTextProperty({
+/**
+ * The optional fields of an order: everything except the product name and the quantity. Every message with an order
+ * inherits them, and code that forwards an order passes the whole object, so they are declared only here.
+ */
+export class OptionalContent {
+  @FreeTextProperty({
     lengthMax: 200,
     optional: true,
     description:
       'public: anyone can read it with `GET /orders/{number}`, and order numbers are consecutive; line breaks are kept',
     example: 'Gift wrap, please',
-  });
+  })
+  readonly note?: string;
+}
 
 /**
- * The content of an order. Code that forwards an order passes the whole object, so its fields are listed only in this
- * file.
+ * The first log format version that supports each optional field. Hashes and files use the fields in this order, so add
+ * a new one at the end.
  */
-export class OrderContent {
+const orderFieldVersions: Readonly<Record<keyof OptionalContent, number>> = { note: 3 };
+
+/** The content of an order. */
+export class OrderContent extends OptionalContent {
   @ProductNameProperty()
   readonly name!: string;
 
   @IntegerProperty({ min: 1, max: orderQuantityMax, description: 'number of items to order', example: 3 })
   readonly quantity!: number;
-
-  @NoteProperty()
-  readonly note?: string;
 }
 
 /** An order with its idempotency key. Every retry uses the same key, so the order is placed at most once. */
@@ -42,7 +48,7 @@ export interface OrderRequest extends OrderContent {
 }
 
 /** An order as the order log and the catalog store it. */
-export class KeyedOrder implements OrderRequest {
+export class KeyedOrder extends OptionalContent implements OrderRequest {
   @TextProperty({
     lengthMin: 1,
     lengthMax: keyLengthMax,
@@ -59,21 +65,11 @@ export class KeyedOrder implements OrderRequest {
 
   @IntegerProperty({ min: 1, max: orderQuantityMax })
   readonly quantity!: number;
-
-  @NoteProperty()
-  readonly note?: string;
 }
 
-/** The optional fields of an order: everything except the product name and the quantity. */
-export type OptionalContent = Omit<OrderContent, 'name' | 'quantity'>;
-
-/**
- * An order's optional fields, each with the first log format version that supports it. Hashes and files use the fields
- * in this order, so add a new field at the end.
- */
-export const optionalFields: readonly { readonly field: keyof OptionalContent; readonly since: number }[] = [
-  { field: 'note', since: 3 },
-];
+/** An order's optional fields in their stored order, each with the first log format version that supports it. */
+export const optionalFields: readonly { readonly field: keyof OptionalContent; readonly since: number }[] =
+  Object.entries(orderFieldVersions).map(([field, since]) => ({ field: field as keyof OptionalContent, since }));
 
 /**
  * Returns those optional fields of an order that this `version` of the log format supports, or `undefined` if there are
@@ -101,7 +97,9 @@ function hasField(order: OptionalContent, field: keyof OptionalContent): boolean
  * log format introduced.
  */
 export function contentOf(order: OrderContent, { version }: { readonly version?: number } = {}): OrderContent {
-  return { name: order.name, quantity: order.quantity, ...optionalContentOf(order, version) };
+  // This does not compile if `OrderContent` declares a field that belongs in `OptionalContent`.
+  const required: Required<Omit<OrderContent, keyof OptionalContent>> = { name: order.name, quantity: order.quantity };
+  return { ...required, ...optionalContentOf(order, version) };
 }
 
 /** Whether two orders have the same content, including their optional fields. */

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, type Version } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
-import { logVersionMin } from '@toystore/contracts';
+import { keyedOrderOf, logVersionMin } from '@toystore/contracts';
 import { productKey } from '../../products/product-key.js';
 import type { SalesCommand, StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
@@ -45,8 +45,9 @@ export class TakeSales {
     // `StockLedger` also rejects an old term when it applies the entry. Checking here avoids a log write for each
     // attempt of a deposed order leader.
     if (batch.term < term) return { kind: 'fenced', term };
-    const { result, version } = await this.commit({ kind: 'sales', ...batch }, (taken) =>
-      taken.kind === 'sold' ? batch.orders.filter((_, offset) => taken.outcomes[offset] === 'sold') : [],
+    const orders = batch.orders.map(keyedOrderOf);
+    const { result, version } = await this.commit({ kind: 'sales', ...batch, orders }, (taken) =>
+      taken.kind === 'sold' ? orders.filter((_, offset) => taken.outcomes[offset] === 'sold') : [],
     );
     if (result.kind === 'sold') return { ...result, version };
     if (result.kind === 'closed' || result.kind === 'fenced') return result;
