@@ -56,7 +56,7 @@ export type SessionResult =
       readonly version?: string | undefined;
     }
   /** The catalog, or one of its standbys, runs a release that is too old to support `openSession` and `sell`. */
-  | { readonly kind: 'no_tills' }
+  | { readonly kind: 'no_tills'; readonly status?: number }
   | { readonly kind: 'stale_term'; readonly term: number }
   | Unavailable;
 
@@ -190,7 +190,7 @@ export class CatalogClient {
       return { kind: 'till', till: readMessage(SessionView, response, target), version };
     }
     const problem = readProblem(response);
-    if (problem.status === 404 || problem.status === 501) return { kind: 'no_tills' };
+    if (problem.status === 404 || problem.status === 501) return { kind: 'no_tills', status: problem.status };
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', term + 1) };
     return unavailableOrThrow(problem, target);
   }

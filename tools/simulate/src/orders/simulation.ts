@@ -1,9 +1,11 @@
 import type { Counts, Simulation } from '../campaign/campaign.js';
 import { addCounts } from '../campaign/run-seeds.js';
+import { Prng } from '../world/prng.js';
 import { allDirectedRuns, runAtPoint } from './directed/run-at-point.js';
 import { hostOption } from './host-option.js';
 import { orderFaultKinds } from './schedule/generate-order-faults.js';
 import { generateOrderPlan } from './schedule/generate-order-plan.js';
+import { withRefusedBatches } from './schedule/generate-refused-batches.js';
 import { firstSeedWithSlowness } from './schedule/generate-slowness.js';
 import { electedAgain } from './schedule/elected-again.js';
 import { describeOrderFault } from './schedule/order-fault.js';
@@ -35,6 +37,7 @@ export const simulation: Simulation<OrderPlan> = {
     }
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
     if (variant === 'deliveries') return { ...plan, hasDeliveries: true };
+    if (variant === 'refused batches') return withRefusedBatches(plan, new Prng(seed));
     if (variant === 'upgrade') return { ...plan, releases: { earlier: ['order-1'], upgradedByRestart: false } };
     return plan;
   },

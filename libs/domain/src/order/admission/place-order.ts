@@ -115,7 +115,8 @@ export class PlaceOrder {
     const { leadership, reachability, fields } = this.ports;
     const { sales } = leadership;
     if (sales === undefined) return leadership.notLeader();
-    if (!reachability.isReachable && !sales.isPending(order.key)) return unavailable('the catalog cannot be reached');
+    if (!reachability.isReachable && !sales.isPending(order.key))
+      return unavailable(`the catalog ${reachability.problem}`);
     if (deadline <= performance.now()) return unavailable('the deadline has passed');
     const version = versionNeededBy(order);
     if (sales.isOpen && fields.isOpenFor(version)) return this.sell(sales, order, deadline);
@@ -138,11 +139,13 @@ export class PlaceOrder {
     if (settlement !== undefined) return this.resultOf(settlement, order, { replayed: false });
     if (!sales.withdraw(taken))
       return outcomeUnknown('the catalog may have made the sale, but the order is not in the log yet');
+    if (taken.stage === 'refused')
+      return unavailable(`the catalog refuses it with status ${taken.refusal?.status}. The store's log has the reason`);
     if (!leadership.isServing) return leadership.notLeader();
     return unavailable(
       reachability.isReachable
         ? 'the deadline passed before the order was sent to the catalog'
-        : 'the catalog cannot be reached',
+        : `the catalog ${reachability.problem}`,
     );
   }
 

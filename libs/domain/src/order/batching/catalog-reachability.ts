@@ -10,6 +10,7 @@ const failuresToGiveUp = 2;
  */
 export class CatalogReachability {
   private failures = 0;
+  private lastStatus: number | undefined;
 
   get consecutiveFailures(): number {
     return this.failures;
@@ -19,12 +20,18 @@ export class CatalogReachability {
     return this.failures < failuresToGiveUp;
   }
 
+  /** Describes the last failure, as the end of a sentence that starts with "the catalog". */
+  get problem(): string {
+    return this.lastStatus === undefined ? 'cannot be reached' : `responds with status ${this.lastStatus}`;
+  }
+
   succeeded(): void {
     this.failures = 0;
   }
 
-  /** Records a call that failed without timing out. */
-  failed(): void {
+  /** Records a call that failed without timing out, with the status of its error response if it received one. */
+  failed(status?: number): void {
+    this.lastStatus = status;
     this.failures += 1;
   }
 
@@ -33,6 +40,7 @@ export class CatalogReachability {
    * the catalog unreachable.
    */
   stayedSilent(): void {
+    this.lastStatus = undefined;
     this.failures = Math.max(this.failures + 1, failuresToGiveUp);
   }
 }

@@ -1,6 +1,11 @@
 import type { Logger } from '@nestjs/common';
 import { LeaderError, NotLeaderError, type ProposeOptions, type ReplicatedLog } from '@quorumkit/leader';
-import { type CatalogClient, DeadlineExceededError, type Unavailable } from '@toystore/contracts';
+import {
+  type CatalogClient,
+  DeadlineExceededError,
+  type Unavailable,
+  UnexpectedAnswerError,
+} from '@toystore/contracts';
 import type { CatalogReachability } from './catalog-reachability.js';
 import type { CatalogCallOptions } from './catalog-call-options.js';
 import { pause } from './pause.js';
@@ -23,6 +28,16 @@ export interface LeaderTermPorts {
 export interface CatalogCall {
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
+}
+
+/** An error response that the catalog's client returns as a result, and that counts as a failed call. */
+export class ErrorResponse extends Error {
+  constructor(
+    readonly status: number | undefined,
+    message: string,
+  ) {
+    super(message);
+  }
 }
 
 /**
@@ -60,7 +75,7 @@ export class LeaderTerm {
    * calls `onFenced`. If the catalog is unavailable, it throws, so that the call counts as an ordinary failure.
    */
   rejected(result: { readonly kind: 'stale_term'; readonly term: number } | Unavailable): false {
-    if (result.kind === 'unavailable') throw new Error(`The catalog is unavailable: ${result.detail}`);
+    if (result.kind === 'unavailable') throw new ErrorResponse(503, `The catalog is unavailable: ${result.detail}`);
     this.ports.onFenced(result.term);
     return false;
   }
@@ -90,6 +105,11 @@ export class LeaderTerm {
     return this.pauseAfter(Math.max(1, this.ports.reachability.consecutiveFailures));
   }
 
+  /** Waits for the retry delay that follows this number of consecutive failures. */
+  pauseAfter(failures: number): Promise<void> {
+    return pause(retryDelayMs(failures, Math.random(), this.ports.options.retry), this.signal);
+  }
+
   private onResponse(): void {
     const { reachability, logger } = this.ports;
     if (!reachability.isReachable) logger.log('The catalog is reachable again.');
@@ -100,13 +120,15 @@ export class LeaderTerm {
     const { reachability, logger } = this.ports;
     const wasReachable = reachability.isReachable;
     if (error instanceof DeadlineExceededError) reachability.stayedSilent();
-    else reachability.failed();
+    else reachability.failed(errorStatusOf(error));
     if (!wasReachable || reachability.isReachable) return;
     const reason = error instanceof Error ? error.message : String(error);
-    logger.warn(`The catalog cannot be reached, so new orders are rejected until it responds: ${reason}`);
+    const until = errorStatusOf(error) === undefined ? 'responds' : 'recovers';
+    logger.warn(`The catalog ${reachability.problem}, so new orders are rejected until it ${until}: ${reason}`);
   }
+}
 
-  private pauseAfter(failures: number): Promise<void> {
-    return pause(retryDelayMs(failures, Math.random(), this.ports.options.retry), this.signal);
-  }
+function errorStatusOf(error: unknown): number | undefined {
+  if (error instanceof ErrorResponse) return error.status;
+  return error instanceof UnexpectedAnswerError && error.status >= 400 ? error.status : undefined;
 }

@@ -5,9 +5,11 @@ import type { RecordedSale } from '../ledger/order-command.js';
 export interface PendingOrder extends KeyedOrder {
   /**
    * `waiting`: the catalog has certainly deducted no stock for the order. `sent`: the catalog may have processed it.
-   * `sold`: the catalog has returned its outcome.
+   * `sold`: the catalog has returned its outcome. `refused`: the catalog does not accept it, and has not sold it.
    */
-  stage: 'waiting' | 'sent' | 'sold';
+  stage: 'waiting' | 'sent' | 'sold' | 'refused';
+  /** Set if the catalog has refused a batch with this order: the status, and whether it was the batch's only order. */
+  refusal?: { readonly status: number; readonly wasAlone: boolean };
   /** The number of requests that are waiting for the order's outcome. */
   requests: number;
 }
@@ -102,6 +104,21 @@ export class PendingOrders {
     if (this.timesSent === 1) this.requeueBatch();
   }
 
+  /** Records that the catalog has refused the batch in flight, which stays in flight until the next `takeOver`. */
+  refused(status: number): void {
+    for (const order of this.sent) order.refusal = { status, wasAlone: this.sent.length === 1 };
+  }
+
+  /** Removes the waiting orders that the catalog has refused alone, and returns their keys. */
+  removeRefused(): readonly string[] {
+    const refused = [...this.waiting.values()].filter(({ refusal }) => refusal?.wasAlone === true);
+    for (const order of refused) {
+      this.remove(order);
+      order.stage = 'refused';
+    }
+    return refused.map(({ key }) => key);
+  }
+
   /**
    * Moves the orders of the batch in flight to the front of the queue, except those that have been sold or recorded in
    * the meantime.
@@ -127,6 +144,8 @@ export class PendingOrders {
       for (const order of this.waiting.values()) {
         if (batch.length === countMax) break;
         batch.push(order);
+        // The orders of a refused batch lead the queue. Each is sent alone, to find those that the catalog refuses.
+        if (order.refusal !== undefined) break;
       }
       for (const order of batch) {
         this.waiting.delete(order.key);

@@ -10,7 +10,7 @@ import {
 } from '@toystore/contracts';
 import { BatchSpans } from '../../tracing/batch-spans.js';
 import { describeTooOld } from '../../upgrade/log-version.js';
-import type { CatalogCall, LeaderTerm } from './leader-term.js';
+import { type CatalogCall, ErrorResponse, type LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
 import { type PendingOrder, PendingOrders } from './pending-orders.js';
 import { SalesHold } from './sales-hold.js';
@@ -23,6 +23,9 @@ const unrecordedMax = 4 * salesPerBatchMax;
 
 /** How often `SalesBatcher.hold`, which pauses sales, checks whether all sales are in the order log, in ms. */
 const holdPollMs = 2;
+
+/** These statuses concern the content of a batch, so the catalog would refuse every retry too. */
+const refusalStatuses: ReadonlySet<number> = new Set([400, 413, 422]);
 
 /**
  * Places orders during one term, with one consensus round of the order log per order. It first sells the stock at the
@@ -49,6 +52,9 @@ export class SalesBatcher {
   /** The version of the catalog's data after the last sale. */
   private version: string | undefined;
   private isRecording = false;
+  /** The number of batches that the catalog has refused since the last sale. */
+  private refusalCount = 0;
+  private isPauseDue = false;
 
   constructor(
     private readonly term: LeaderTerm,
@@ -65,6 +71,7 @@ export class SalesBatcher {
   async run(): Promise<void> {
     while (!this.term.isOver) {
       if (this.session === undefined) await this.call((call) => this.requestSession(call));
+      else if (this.isPauseDue) await this.pauseAfterRefusal();
       else if (this.shouldSendBatch) await this.sellBatch(this.session);
       else await this.work.wait();
     }
@@ -134,6 +141,7 @@ export class SalesBatcher {
    */
   withdraw(order: PendingOrder): boolean {
     order.requests -= 1;
+    if (order.stage === 'refused') return true;
     if (order.stage !== 'waiting' || (order.requests > 0 && !this.hasGivenUp)) return false;
     this.pending.remove(order);
     return true;
@@ -174,7 +182,7 @@ export class SalesBatcher {
         await this.begin(reply.till);
         return true;
       case 'no_tills':
-        throw new Error(describeTooOld('a catalog'));
+        throw new ErrorResponse(reply.status, describeTooOld('a catalog'));
       case 'stale_term':
       case 'unavailable':
         return this.term.rejected(reply);
@@ -198,6 +206,7 @@ export class SalesBatcher {
         : undefined;
     if (this.mismatch !== undefined) throw new Error(this.mismatch);
     this.pending.takeOver({ first, items: open }, ledger.salesThrough ?? 0);
+    this.onGivenUp(this.pending.removeRefused());
     this.session = till;
     this.opening.notify();
     void this.record();
@@ -223,6 +232,8 @@ export class SalesBatcher {
     const reply = await catalog
       .sell({ term: this.term.number, till, first, recordedThrough, orders }, call)
       .catch((error: unknown) => {
+        if (error instanceof UnexpectedAnswerError && refusalStatuses.has(error.status))
+          return { kind: 'refused', error } as const;
         // An error response does not prove that nothing was sold, because another catalog of the group may have
         // received the batch first.
         if (isDefiniteFailure(error) && !(error instanceof UnexpectedAnswerError)) this.pending.notDelivered();
@@ -231,8 +242,12 @@ export class SalesBatcher {
     switch (reply.kind) {
       case 'results':
         this.version = reply.version;
+        this.refusalCount = 0;
         this.pending.responded(reply.results);
         void this.record();
+        return true;
+      case 'refused':
+        this.onRefusal(reply.error);
         return true;
       case 'till_closed':
         this.session = undefined;
@@ -243,6 +258,31 @@ export class SalesBatcher {
       default:
         return unreachable(reply);
     }
+  }
+
+  /**
+   * A refusal does not prove that the batch is unsold. Only a new session shows that, and prevents a late sale:
+   *
+   * 1. The catalog sells orders A and B as sales 7 and 8, and its response is lost.
+   * 2. It refuses the retry, for example after a restart with stricter validation.
+   * 3. Rejecting A would tell its shopper that nothing was placed, although the stock is gone. Sending B alone as sale 7
+   *    would return A's outcome, because the catalog recognizes a repeat by its number.
+   */
+  private onRefusal({ status, message }: UnexpectedAnswerError): void {
+    this.refusalCount += 1;
+    if (this.refusalCount === 1)
+      this.term.ports.logger.error(
+        `The catalog refuses a batch of orders. They are sent one at a time, and each that is refused alone fails: ${message}`,
+      );
+    this.pending.refused(status);
+    this.isPauseDue = this.refusalCount > 1;
+    this.session = undefined;
+  }
+
+  /** The pause follows the opening of the session, so that it delays neither a rejection nor a `hold`. */
+  private pauseAfterRefusal(): Promise<void> {
+    this.isPauseDue = false;
+    return this.term.pauseAfter(this.refusalCount - 1);
   }
 
   /** Makes one call to the catalog, and waits for the retry delay if it fails. */

@@ -17,8 +17,8 @@ import { SalesSessions } from '../../catalog/stock/sales-sessions.js';
  */
 export type CatalogPoint = 'debit.arrived' | 'debit.recorded';
 
-/** The fault to inject at a `CatalogPoint` of a call. `'go on'` injects no fault. */
-export type CatalogFault = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailable';
+/** The fault to inject at a `CatalogPoint` of a call. `'go on'` injects no fault, and a number is an error status. */
+export type CatalogFault = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailable' | number;
 
 type Batch = DebitBatch | SalesBatch | { readonly term: number };
 
@@ -157,6 +157,7 @@ export class FakeCatalog {
 }
 
 function responseOf(fate: CatalogFault): MemoryAnswer | undefined {
+  if (typeof fate === 'number') return { kind: 'answer', status: fate, json: { detail: 'the reason of the catalog' } };
   switch (fate) {
     case 'go on':
       return undefined;

@@ -39,6 +39,7 @@ export class FaultInjector {
     this.isOver = true;
     this.store.network.heal();
     this.store.readMs = 0;
+    this.store.batchRefusals.untilMs = 0;
     for (const { disk } of [...this.store.catalogs, ...this.store.replicas]) disk.heal();
     for (const { process } of this.store.services) {
       this.store.world.resume(process);
@@ -87,6 +88,9 @@ export class FaultInjector {
       }
       case 'slow reads':
         store.readMs = fault.readMs;
+        return;
+      case 'refuse batches':
+        store.batchRefusals = { status: fault.status, share: fault.share, untilMs: store.world.now + fault.forMs };
         return;
       case 'old debits': {
         const sent = store.sentToCatalog[Math.floor(fault.which * store.sentToCatalog.length)];

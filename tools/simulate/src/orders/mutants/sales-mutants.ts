@@ -270,6 +270,52 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     edits: [[`${catalog}/corrections/correct-toys.js`, 'return [productKey(name)];', 'return [];']],
   },
   {
+    name: 'refused batch rejected at once',
+    description: 'A shopper is told that nothing was placed, although an earlier attempt has sold the order.',
+    rule: 'After a refusal, only a new session shows which orders are unsold.',
+    breaks: 'Nothing Placed',
+    likelySeed: 3,
+    where: 'refused batches',
+    edits: [
+      [
+        `${order}/batching/sales-batcher.js`,
+        'this.pending.refused(status);',
+        'this.pending.refused(status); this.pending.requeueBatch(); this.onGivenUp(this.pending.removeRefused());',
+      ],
+    ],
+  },
+  {
+    name: 'refused batch split within its session',
+    description: 'An order receives the outcome of the sale that had its number in the refused batch.',
+    rule: 'A refused batch is split only in a new session, because the catalog recognizes a repeat by its number alone.',
+    breaks: 'Known Answers',
+    likelySeed: 63,
+    where: 'refused batches',
+    edits: [
+      [
+        `${order}/batching/sales-batcher.js`,
+        'this.pending.refused(status);',
+        `const { pending } = this, [first] = pending.sent;
+        pending.refused(status);
+        if (pending.sent.length > 1) return pending.requeueBatch();
+        if ([...pending.waiting.values()].some(({ refusal }) => refusal?.wasAlone === false)) {
+          pending.requeueBatch();
+          pending.waiting.delete(first.key);
+          return void pending.waiting.set(first.key, first);
+        }`,
+      ],
+    ],
+  },
+  {
+    name: 'refused batch sent for ever',
+    description: 'One order that the catalog does not accept stops all sales.',
+    rule: 'The unsold orders of a refused batch are sent one at a time, and one that is refused alone fails.',
+    breaks: 'Liveness',
+    likelySeed: 1,
+    where: 'refused batches',
+    edits: [[`${order}/batching/sales-batcher.js`, 'this.pending.refused(status);', '']],
+  },
+  {
     name: 'order in flight reported as not placed',
     alias: 'asked order called not placed',
     description: 'A leader abandons an order while the catalog is selling it.',

@@ -12,8 +12,11 @@ interface FaultTargets {
   readonly movers: readonly string[];
 }
 
-/** Refused connections and faults for standby catalogs are generated in separate files. */
-type GeneratedKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over' | 'slow links' | 'slow reads'>;
+/** Refused connections and batches, and faults for standby catalogs, are generated in separate files. */
+type GeneratedKind = Exclude<
+  OrderFaultKind,
+  'refuse' | 'refuse batches' | 'hand the catalog over' | 'slow links' | 'slow reads'
+>;
 
 type Recipes = {
   readonly [K in GeneratedKind]: (random: Prng, cast: FaultTargets) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;

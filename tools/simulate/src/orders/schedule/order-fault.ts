@@ -34,6 +34,8 @@ export type OrderFault =
   | { readonly kind: 'slow links'; readonly victims?: readonly Victim[]; readonly roundTripMs: number }
   /** Each catalog needs this long for a read, until the end. */
   | { readonly kind: 'slow reads'; readonly readMs: number }
+  /** The catalog responds to this share of the batches with the status, without selling them. */
+  | { readonly kind: 'refuse batches'; readonly status: number; readonly share: number; readonly forMs: number }
   /** No message is lost, but many are duplicated and delayed. */
   | { readonly kind: 'echoes'; readonly conditions: NetworkConditions }
   /** Delivers an earlier request to the catalog again. `which`, from 0 to 1, selects among those sent so far. */

@@ -7,9 +7,11 @@ import {
   type SalesBatch,
   type SalesBatchResult,
   type SessionResult,
+  UnexpectedAnswerError,
 } from '@toystore/contracts';
 import { describeOrder } from '../../recording/describe-call.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
+import { refusedProduct } from '../schedule/generate-refused-batches.js';
 import type { Catalog } from './catalog.js';
 import { CatalogRoute, type Misdirected } from './catalog-route.js';
 import type { ProtocolPoint } from './protocol-points.js';
@@ -18,6 +20,12 @@ import type { SentToCatalog, Store } from './store.js';
 interface CallOptions {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
+}
+
+/** An error response to a batch that the catalog finds invalid. */
+interface Refusal {
+  readonly kind: 'refusal';
+  readonly status: number;
 }
 
 /** The order replica's catalog client, on the simulated network. */
@@ -53,11 +61,26 @@ export class CatalogCalls extends CatalogClient {
     return reply;
   }
 
-  override sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
-    const serve = (catalog: Catalog) => catalog.sell(batch);
+  override async sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
+    const serve = (catalog: Catalog): Promise<SalesBatchResult | Refusal | Misdirected> => {
+      const refusal = this.refusalOf(batch, catalog);
+      return refusal === undefined ? catalog.sell(batch) : Promise.resolve(refusal);
+    };
     const summary = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
     const call = { what: 'POST /sales', summary, term: batch.term, serve };
-    return this.call(call, options, { before: 'sale not sent', after: 'sale answer received' });
+    const reply = await this.call(call, options, { before: 'sale not sent', after: 'sale answer received' });
+    if (reply.kind !== 'refusal') return reply;
+    const target = { method: 'POST', path: '/sales', receiver: 'catalog' };
+    throw new UnexpectedAnswerError(target, { status: reply.status, reason: 'an order is not valid' });
+  }
+
+  /** Validation precedes everything else, so a catalog also refuses the repeat of a batch that it has sold. */
+  private refusalOf({ orders }: SalesBatch, catalog: Catalog): Refusal | undefined {
+    const { status, share, untilMs } = this.store.batchRefusals;
+    const isRefused =
+      orders.some(({ name }) => name === refusedProduct) ||
+      (this.store.world.now < untilMs && catalog.process.random.chance(share));
+    return isRefused ? { kind: 'refusal', status } : undefined;
   }
 
   private async call<T>(

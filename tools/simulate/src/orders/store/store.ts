@@ -54,6 +54,8 @@ export class Store {
   hasHealed = false;
   /** How long a catalog needs for a read, in ms. */
   readMs = 0;
+  /** The status with which a catalog refuses a share of the batches, and the time until which it does. */
+  batchRefusals = { status: 400, share: 0, untilMs: 0 };
   /** The target and the term of a running leadership transfer to a replica with a higher priority. */
   priorityTransfer: { readonly successor: string; readonly term: number } | undefined;
   /** Every request that a leader has sent to the catalog. The network may deliver any of them again. */
