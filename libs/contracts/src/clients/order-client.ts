@@ -13,7 +13,7 @@ import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.
 import type { HttpTransport } from '../transport/http-transport.js';
 
 import { readMessage, readProblem, type Unavailable, unavailableOrThrow, unexpected } from './read-response.js';
-import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
+import { type CallOptions, CallSender, type Exchanged, withAllFields } from './call-sender.js';
 
 /** An order, with the options of the call that places it. */
 export interface OrderToPlace extends OrderRequest {
@@ -30,6 +30,9 @@ export type OrderResult =
 export type OrdersPageResult = { readonly kind: 'page'; readonly page: OrdersPage } | NotLeader | Unavailable;
 
 export type OrderAuditResult = { readonly kind: 'audit'; readonly audit: OrderAudit } | Unavailable;
+
+/** The statuses with which a replica, or a proxy in front of it, reports a failure that a retry may overcome. */
+const transientStatuses: ReadonlySet<number> = new Set([408, 502, 503, 504]);
 
 /**
  * A client for the internal API of one order replica.
@@ -84,6 +87,26 @@ export class OrderClient {
     const problem = readProblem(response);
     if (problem.status === 421) return readNotLeader(problem);
     return unavailableOrThrow(problem, target);
+  }
+
+  /**
+   * Calls any GET route of the replica. A result of the kind `response` is final, and may be an error response, so pass
+   * it to `readResult`. After any other result, retry at the current leader.
+   */
+  async get(
+    path: string,
+    options: CallOptions = {},
+  ): Promise<({ readonly kind: 'response' } & Exchanged) | NotLeader | Unavailable> {
+    const { response, target } = await this.sender.get(path, withAllFields(options));
+    if (response.status >= 400) {
+      const problem = readProblem(response);
+      const { status, detail, retryAfterMs, members } = problem;
+      if (status === 421) return readNotLeader(problem);
+      // A replica rejects a call that an intermediary has sent twice, and accepts a retry with a new signature.
+      const isDuplicate = status === 401 && members['reason'] === 'replayed';
+      if (isDuplicate || transientStatuses.has(status)) return { kind: 'unavailable', detail, retryAfterMs };
+    }
+    return { kind: 'response', response, target };
   }
 
   /** Returns a summary of the replica's applied state. The replica does not have to be the leader. */
