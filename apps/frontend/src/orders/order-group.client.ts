@@ -2,15 +2,15 @@ import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { type Leader, LeaderDirectory } from '@quorumkit/leader';
 import { PeerConnections } from '@toystore/cluster';
 import { type HttpTransport, OrderClient, orderRoutes, type TransportCall } from '@toystore/contracts';
-import type { OrderGroup, OrderReplica } from '@toystore/domain/frontend';
+import type { OrderGroup } from '@toystore/domain/frontend';
 
 interface Connected {
   readonly url: string;
   readonly transport: HttpTransport;
-  readonly replica: OrderReplica;
+  readonly replica: OrderClient;
 }
 
-/** Orders are sent over a persistent stream connection, and lookups over another. Lists are large, and use HTTP. */
+/** Orders are sent over a persistent stream, and reads below `/orders/` over another. Lists are large, and use HTTP. */
 const stream = {
   takes: ({ method, path }: Pick<TransportCall, 'method' | 'path'>) => method === 'POST' && path === orderRoutes.orders,
 };
@@ -50,7 +50,7 @@ export class OrderGroupClient implements OrderGroup, OnApplicationShutdown {
     await Promise.all([...this.connected.values()].map(({ transport }) => transport.close()));
   }
 
-  replica({ id, url }: Leader): OrderReplica {
+  replica({ id, url }: Leader): OrderClient {
     const existing = this.connected.get(id);
     this.connected.delete(id);
     if (existing !== undefined && existing.url !== url) void existing.transport.close();

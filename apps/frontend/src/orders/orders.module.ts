@@ -5,6 +5,7 @@ import { type FrontendConfig, frontendConfig } from '../config/frontend.config.j
 import { NominationModule } from '../nomination/nomination.module.js';
 import { ProductsModule } from '../products/products.module.js';
 import { OrderGroupClient } from './order-group.client.js';
+import { OrderLeader } from './order-leader.js';
 import { OrderMetrics } from './order-metrics.js';
 import { OrdersController } from './orders.controller.js';
 import { OrdersService } from './orders.service.js';
@@ -16,6 +17,7 @@ import { OrdersService } from './orders.service.js';
   providers: [
     OrdersService,
     OrderGroupClient,
+    OrderLeader,
     OrderMetrics,
     {
       provide: SubmitOrder,
@@ -30,6 +32,6 @@ import { OrdersService } from './orders.service.js';
         new LookUpOrder(group, { deadlineMs: orderDeadlineMs }),
     },
   ],
-  exports: [OrdersService],
+  exports: [OrdersService, OrderLeader],
 })
 export class OrdersModule {}

@@ -13,9 +13,7 @@ import { type LogFacts, ProblemError } from '@toystore/service';
 import { SuggestionsService } from '../products/suggestions.service.js';
 import { unknownProduct } from '../products/unknown-product.js';
 import { OrderMetrics } from './order-metrics.js';
-
-/** How long a client should wait before it looks an order up again, in ms. */
-const retryAfterMs = 1_000;
+import { readFailureProblem } from './read-failure-problem.js';
 
 /** Receives the leader that was called and the number of attempts, for the request log. */
 type Annotate = (facts: LogFacts) => void;
@@ -56,11 +54,8 @@ export class OrdersService {
       case 'absent':
         throw new ProblemError('order-not-found', `There is no order ${number}.`);
       case 'overloaded':
-        throw new ProblemError('overloaded', 'Too many requests are waiting at this frontend. Try again.', {
-          retryAfterMs,
-        });
       case 'no_leader':
-        throw new ProblemError('no-leader', 'No leader could be reached in time. Try again.', { retryAfterMs });
+        throw readFailureProblem(found.kind);
       default:
         return unreachable(found);
     }

@@ -1,0 +1,86 @@
+import { Inject, Injectable } from '@nestjs/common';
+import {
+  type Exchanged,
+  type MessageClass,
+  readResult,
+  UnexpectedAnswerError,
+  UpstreamProblemError,
+} from '@toystore/contracts';
+import { readFromLeader } from '@toystore/domain/frontend';
+import { JsonLogger, ProblemError } from '@toystore/service';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { OrderGroupClient } from './order-group.client.js';
+import { readFailureProblem, readRetryAfterMs } from './read-failure-problem.js';
+import { requestTargetOf } from './request-target.js';
+
+type FinalResponse =
+  ({ readonly kind: 'response' } & Exchanged) | { readonly kind: 'unusable'; readonly error: UnexpectedAnswerError };
+
+/** Only this text distinguishes the 404 of a replica's router from a route's own `NotFoundException`. */
+const noRouteDetail = 'No route matches this path.';
+
+/** Reads from the current leader of the order replicas. */
+@Injectable()
+export class OrderLeader {
+  constructor(
+    private readonly group: OrderGroupClient,
+    private readonly logger: JsonLogger,
+    @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,
+  ) {}
+
+  /**
+   * Calls a GET route of the leader, and returns the validated body without unknown fields. The call is retried across
+   * leader changes for `ORDER_DEADLINE_MS`, so the route must not write. The global filter turns each error of this
+   * method into a response for the shopper.
+   *
+   * @param path - The path and an optional query. Escape user text in it with `encodeURIComponent`.
+   */
+  async read<T extends object>(type: MessageClass<T>, path: string): Promise<T> {
+    const target = requestTargetOf(path);
+    const { found } = await readFromLeader<FinalResponse>(this.group, this.config.orderDeadlineMs, (leader, options) =>
+      this.group.replica(leader).get(target, options).catch(unusableOrThrow),
+    );
+    if (found.kind === 'no_leader' || found.kind === 'overloaded') throw readFailureProblem(found.kind);
+    if (found.kind === 'unusable') throw this.logged(found.error);
+    // The response is parsed after the retries. Otherwise a bug in the route would be retried until the deadline, and
+    // then be reported as a missing leader.
+    return this.parse(type, found);
+  }
+
+  private parse<T extends object>(type: MessageClass<T>, exchanged: Exchanged): T {
+    try {
+      return readResult(type, exchanged);
+    } catch (error) {
+      if (isMissingRoute(error)) {
+        const { path, receiver } = exchanged.target;
+        const advice = 'Upgrade the order replicas before the frontend.';
+        this.logger.write('warn', `the order leader does not have this route. ${advice}`, { leader: receiver, path });
+        throw new ProblemError('bad-gateway', 'The order service does not have this route. It may need an upgrade.');
+      }
+      if (!(error instanceof UnexpectedAnswerError)) throw error;
+      // `LeaderErrorFilter` reports a full queue of reads without one of the store's problem types.
+      if (error.status !== 429) throw this.logged(error);
+      throw new ProblemError('overloaded', 'Too many requests are waiting at the order leader. Try again.', {
+        retryAfterMs: readRetryAfterMs,
+      });
+    }
+  }
+
+  /** The shopper's response omits the reason, so it must be in the log. */
+  private logged(error: UnexpectedAnswerError): UnexpectedAnswerError {
+    this.logger.write('warn', 'the response of the order leader cannot be used', { why: error.message });
+    return error;
+  }
+}
+
+/** The transport rejects a body that is too long. A retry would receive the same body. */
+function unusableOrThrow(error: unknown): FinalResponse {
+  if (error instanceof UnexpectedAnswerError) return { kind: 'unusable', error };
+  throw error;
+}
+
+function isMissingRoute(error: unknown): boolean {
+  if (!(error instanceof UpstreamProblemError)) return false;
+  const { code, detail } = error.problem;
+  return code === 'method-not-allowed' || (code === 'not-found' && detail === noRouteDetail);
+}
