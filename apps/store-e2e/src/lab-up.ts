@@ -18,7 +18,12 @@ export interface RunningLab {
   end(signal: NodeJS.Signals): Promise<number | null>;
 }
 
-export async function startLab(dataDir: string, options: readonly string[] = []): Promise<RunningLab> {
+/** `main` selects the lab of another checkout, which starts that checkout's services. */
+export async function startLab(
+  dataDir: string,
+  options: readonly string[] = [],
+  { main = labMain, env }: { readonly main?: string; readonly env?: Readonly<Record<string, string>> } = {},
+): Promise<RunningLab> {
   const count = (flag: string): number => (options.includes(flag) ? Number(options[options.indexOf(flag) + 1]) : 1);
   const port = await findFreeBasePort({
     frontends: count('--frontends'),
@@ -26,8 +31,9 @@ export async function startLab(dataDir: string, options: readonly string[] = [])
     faults: options.includes('--faults'),
   });
   const url = `http://127.0.0.1:${port}`;
-  const up = spawn(process.execPath, [labMain, 'up', '--data-dir', dataDir, '--port', String(port), ...options], {
+  const up = spawn(process.execPath, [main, 'up', '--data-dir', dataDir, '--port', String(port), ...options], {
     stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...process.env, ...env },
   });
   // stderr is piped instead of inherited, because `lab up` must not have a terminal, even when the tests run in one.
   up.stderr.pipe(process.stderr);
@@ -35,7 +41,7 @@ export async function startLab(dataDir: string, options: readonly string[] = [])
   let output = '';
   up.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
   await until('the address is printed', () => Promise.resolve(output.includes(url)), 120_000);
-  const { stdout } = await promisify(execFile)(process.execPath, [labMain, 'status', '--data-dir', dataDir, '--json']);
+  const { stdout } = await promisify(execFile)(process.execPath, [main, 'status', '--data-dir', dataDir, '--json']);
   const { services } = JSON.parse(stdout) as { services: { pid: number }[] };
   return {
     url,
