@@ -51,6 +51,14 @@ describe('HmacAuthenticator', () => {
     );
   });
 
+  it('signs the whole of a request target that is longer than 64 KiB', () => {
+    const { receiver, call } = pair();
+    const path = `/${'a'.repeat(70_000)}`;
+
+    expect(reasonOf(() => receiver.verify(call({ path })))).toBe('accepted');
+    expect(reasonOf(() => receiver.verify({ ...call({ path }), path: `${path}b` }))).toBe('bad_signature');
+  });
+
   it.each<[string, (call: IncomingCall) => IncomingCall, string]>([
     ['without a signature', (call) => ({ ...call, headers: {} }), 'unsigned'],
     ['with two signatures', (call) => ({ ...call, headers: { authorization: ['a', 'b'] } }), 'unsigned'],
