@@ -5,7 +5,7 @@ import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { PoolCaller } from '@quorumkit/cache/internal/testing';
 import { callOnStream, injectSigned, PipelineProbe } from '@toystore/cluster/testing';
-import { createJsonLogger, HmacAuthenticator, ServiceAdapter } from '@toystore/service';
+import { createJsonLogger, HmacAuthenticator, type LogLevel, ServiceAdapter } from '@toystore/service';
 import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { publicApp } from '../testing/public-app.js';
 import { InternalModule } from './internal.module.js';
@@ -20,10 +20,10 @@ let probe: PipelineProbe;
 let lines: string[];
 let capability: Record<string, string>;
 
-beforeEach(async () => {
+async function start(level: LogLevel): Promise<void> {
   lines = [];
   const sink = { write: (line: string) => lines.push(line), flush: () => undefined };
-  shop = await publicApp({ logger: createJsonLogger({ level: 'debug', worker: 'frontend-test', sink }) });
+  shop = await publicApp({ logger: createJsonLogger({ level, worker: 'frontend-test', sink }) });
   cache = shop.get<CoherentCache>(PRODUCT_CACHE);
   holdLease(cache);
   await cache.fetch('products/tux', async () => ({ value: 10, epoch: 1, sequence: 3 }));
@@ -35,7 +35,7 @@ beforeEach(async () => {
     { logger: false },
   );
   await internal.useGlobalGuards(probe.guard).useGlobalInterceptors(probe.interceptor).listen(0, '127.0.0.1');
-});
+}
 
 afterEach(async () => {
   await internal.close();
@@ -50,7 +50,16 @@ function signed(
   return catalog.sign({ method: 'DELETE', path, receiver, body: Buffer.alloc(0) });
 }
 
+/** Waits for the log line of the request for `path`, and returns the lines of all requests so far. */
+async function requestsLoggedThrough(path: string): Promise<unknown[]> {
+  while (!lines.some((line) => line.includes(`"path":"${path}"`)))
+    await new Promise((resolve) => setImmediate(resolve));
+  return lines.filter((line) => line.includes('"message":"request"')).map((line): unknown => JSON.parse(line));
+}
+
 describe('GET /audit/settings', () => {
+  beforeEach(() => start('silent'));
+
   it('reports the currency to a signed call on the internal port only', async () => {
     const call = { method: 'GET', url: '/audit/settings' } as const;
 
@@ -61,6 +70,8 @@ describe('GET /audit/settings', () => {
 });
 
 describe('a cache invalidation request (DELETE) from the catalog to the frontend', () => {
+  beforeEach(() => start('debug'));
+
   it.each([
     ['HTTP', injectSigned],
     ['a stream', callOnStream],
@@ -76,8 +87,7 @@ describe('a cache invalidation request (DELETE) from the catalog to the frontend
       expect(response.headers).toMatchObject({ 'cache-applied': 'dropped', 'cache-session': cache.stats().session });
       expect(cache.get('products/tux')).toBeUndefined();
       expect(probe.seen).toEqual(['guard', 'interceptor']);
-      while (!lines.join('').includes('"request"')) await new Promise((resolve) => setImmediate(resolve));
-      expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ level: 'debug', session: 's1', path: sale, status: 204 });
+      expect(await requestsLoggedThrough(sale)).toMatchObject([{ level: 'info', session: 's1', status: 204 }]);
     },
   );
 
@@ -124,5 +134,44 @@ describe('a cache invalidation request (DELETE) from the catalog to the frontend
     await caller.close();
 
     expect([response.status, cache.get('products/tux')]).toEqual([204, undefined]);
+  });
+});
+
+describe.each([
+  ['HTTP', injectSigned],
+  ['a stream', callOnStream],
+])('the log of the internal port, for calls over %s', (_transport, send) => {
+  /** Sends a probe, a read, and invalidations that are unsigned, have a wrong capability or are malformed. */
+  async function sendOtherRequests(): Promise<void> {
+    await internal.inject({ method: 'GET', url: '/health/live' });
+    await send(internal, { method: 'GET', url: '/audit/settings' });
+    await internal.inject({ method: 'DELETE', url: '/cache/products/fox', headers: capability });
+    await send(internal, { method: 'DELETE', url: '/cache/products/fox', headers: { 'cache-capability': 'x' } });
+    await send(internal, { method: 'DELETE', url: '/cache/products/fox?epoch=x', headers: capability });
+  }
+
+  it.each([
+    ['one toy', sale],
+    ['all toys', '/cache/products?epoch=1&sequence=4'],
+  ])('has only the accepted invalidation of %s at level info, without its credentials', async (_what, path) => {
+    await start('info');
+
+    await sendOtherRequests();
+    await send(internal, { method: 'DELETE', url: path, headers: capability });
+
+    const request = { method: 'DELETE', path, status: 204, durationMs: expect.any(Number) };
+    expect(await requestsLoggedThrough(path)).toEqual([
+      { time: expect.any(String), level: 'info', worker: 'frontend-test', message: 'request', ...request },
+    ]);
+  });
+
+  it('has the other requests at level debug', async () => {
+    await start('debug');
+
+    await sendOtherRequests();
+
+    expect(await requestsLoggedThrough('/cache/products/fox?epoch=x')).toMatchObject(
+      [200, 200, 401, 401, 400].map((status) => ({ level: 'debug', status })),
+    );
   });
 });

@@ -17,13 +17,16 @@ import { SettingsController } from './settings.controller.js';
 /** The providers that the frontend's public and internal Nest applications share. */
 const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, BeforeShutdown, frontendConfig.KEY];
 
+/** Invalidations are the only DELETE routes of the internal port. */
+const isAcceptedInvalidation = (method: string, status: number): boolean => method === 'DELETE' && status === 204;
+
 /**
  * The root module of the frontend's internal port. It serves the catalog's `DELETE /cache/…`, the settings for
  * `lab status`, and the health routes for probes that cannot use the public port.
  */
 @Module({
   imports: [
-    HttpPipelineModule.forRoot({ kind: 'internal' }),
+    HttpPipelineModule.forRoot({ kind: 'internal', logsAtInfo: isAcceptedInvalidation }),
     IncomingCallsModule,
     CacheInvalidationModule.forRootAsync({
       inject: [CoherentCache, HmacAuthenticator],

@@ -88,6 +88,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
       body: '{"name":"tux","quantity":1}',
     });
     await untilPrinted('The build is up to date');
+    await untilPrinted('method=DELETE path=/cache/products/tux?');
 
     expect(await order.json()).toMatchObject({ data: { order_number: 0 } });
     expect(output).toMatch(new RegExp(`^order-1 +[\\d:]{8} info +listening url=http://127.0.0.1:${port + 11}$`, 'm'));
@@ -139,16 +140,18 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     await expect(lab('kill leader')).rejects.toThrow("kill needs the lab's supervisor");
   });
 
-  it('lets the lab report a killed replica as unchecked', async () => {
+  it('lets the lab report a killed replica as unchecked, and restarts only that replica when a file is touched', async () => {
     const { services } = await status();
 
     process.kill(services.find(({ name }) => name === 'order-1')?.pid as number, 'SIGKILL');
     await untilPrinted('The process has ended');
 
     expect(await lab('verify --allow-unchecked')).toContain('Not checked: order-1 (dead)');
-    saveByRename(`${readFileSync(source, 'utf8')}\n`);
+    output = '';
+    utimesSync(join(copy, 'apps/order/src/main.ts'), new Date(), new Date());
     await untilPrinted(`listening url=http://127.0.0.1:${port + 11}`);
     expect(await lab('verify')).toContain('on 3 replicas');
+    expect(output.match(/^\S+(?= +Restarting)/gm)).toEqual(['order-1']);
   });
 
   it('shuts every service down when its task is interrupted', async () => {

@@ -25,16 +25,21 @@ export function annotateRequest(request: AnyRequest, facts: LogFacts): void {
 const sessionForm = /^[\x21-\x7e]{1,128}$/;
 const plainTarget = /^[!#-[\]-~]*$/;
 
+/** Selects completed requests by their method and the status of their response. */
+export type RequestSelector = (method: string, status: number) => boolean;
+
 /** Logs one line per request, with the worker, session, method, path, status, duration and any added fields. */
 export class RequestLog {
-  /** Whether requests are logged. If they are not, callers can skip measuring the duration. */
+  /** Whether any requests are logged. If none are, callers can skip measuring the duration. */
   readonly isEnabled: boolean;
 
+  /** Requests are logged at `level`, except those that `logsAtInfo` selects. */
   constructor(
     private readonly logger: JsonLogger,
     private readonly level: LogLevel,
+    private readonly logsAtInfo?: RequestSelector,
   ) {
-    this.isEnabled = logger.isEnabled(level);
+    this.isEnabled = logger.isEnabled(level) || (logsAtInfo !== undefined && logger.isEnabled('info'));
   }
 
   /**
@@ -42,8 +47,9 @@ export class RequestLog {
    * was passed to the operating system. `answerFacts` are written after the fields from `annotateRequest`.
    */
   record(request: AnyRequest, status: number, durationMs: number, answerFacts?: LogFacts): void {
-    if (!this.isEnabled) return;
     const raw = rawOf(request);
+    const level = this.logsAtInfo?.(raw.method ?? '', status) ? 'info' : this.level;
+    if (!this.logger.isEnabled(level)) return;
     const session = raw.headers[headerNames.sessionId];
     const target = raw.url ?? '';
     // The target is logged percent-encoded, as it was received. A decoded target could forge lines in a naive log
@@ -54,6 +60,6 @@ export class RequestLog {
       `,"method":"${raw.method ?? ''}","path":${path},"status":${status},"durationMs":${Math.round(durationMs * 1000) / 1000}` +
       membersOf((raw as Annotated)[factsKey]) +
       membersOf(answerFacts);
-    this.logger.writePrepared(this.level, 'request', members);
+    this.logger.writePrepared(level, 'request', members);
   }
 }

@@ -7,13 +7,15 @@ import type { ResponseFacts } from '../http/harden.js';
 import { RequestValidationPipe } from '../http/request-validation.pipe.js';
 import { type ListenerKind, ServiceAdapter } from '../http/service-adapter.js';
 import { JsonLogger } from '../log/json-logger.js';
-import { RequestLog } from '../log/request-log.js';
+import { RequestLog, type RequestSelector } from '../log/request-log.js';
 import type { ProblemTranslation } from '../problem/problem-of.js';
 import { ProblemFilter } from '../problem/problem.filter.js';
 
 export interface HttpPipelineOptions {
   /** An `internal` application accepts only authenticated calls, and logs requests at level `debug`. */
   readonly kind: ListenerKind;
+  /** Selects the requests that an `internal` application logs at level `info` instead. */
+  readonly logsAtInfo?: RequestSelector;
   /** Translates the application's own errors to problem documents. */
   readonly toProblem?: ProblemTranslation;
   /** Returns extra fields about a response for its line in the request log. */
@@ -62,8 +64,8 @@ export class HttpPipelineModule implements OnModuleInit {
   onModuleInit(): void {
     const { httpAdapter } = this.adapterHost;
     if (!(httpAdapter instanceof ServiceAdapter)) return;
-    const { kind, answerFacts } = this.options;
-    const log = new RequestLog(this.logger, kind === 'public' ? 'info' : 'debug');
+    const { kind, answerFacts, logsAtInfo } = this.options;
+    const log = new RequestLog(this.logger, kind === 'public' ? 'info' : 'debug', logsAtInfo);
     httpAdapter.bind({ filter: this.filter, log, answerFacts, isAuthenticated: kind === 'internal' });
   }
 }
