@@ -24,7 +24,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const checkout = join(import.meta.dirname, '..');
 const project = process.cwd();
 /** For each package name, the libraries of this repository to install: its dependencies and the package itself. */
-const folders = { leader: ['raft', 'leader'], cache: ['cache'], raft: ['raft'] };
+const folders = { leader: ['raft', 'leader'], cache: ['cache'], raft: ['raft'], contracts: ['contracts'] };
 const managerFiles = {
   'pnpm-lock.yaml': 'pnpm',
   'yarn.lock': 'yarn',
@@ -37,9 +37,11 @@ const managerFiles = {
 const lockAgeMsMax = 600_000;
 const unchanged = 'Your project was not changed.';
 
-const names = process.argv.slice(2).map((name) => name.replace('@quorumkit/', ''));
+const names = process.argv
+  .slice(2)
+  .map((name) => Object.keys(folders).find((each) => packageOf(each) === name) ?? name);
 if (names.length === 0 || !names.every((name) => Object.hasOwn(folders, name)))
-  fail('Name one or more of these packages: leader, cache, raft. Nothing was changed.');
+  fail('Name one or more of these packages: leader, cache, raft, contracts. Nothing was changed.');
 if (!existsSync(join(project, 'package.json')) || realpathSync(project) === realpathSync(checkout))
   fail("Run this command in the folder that has your application's package.json. Nothing was changed.");
 
@@ -67,7 +69,7 @@ if (manager !== 'npm' && libraries.includes('leader')) repack('leader', makeRaft
 const hasLeader = libraries.includes('leader') || sectionOf('@quorumkit/leader') !== undefined;
 if (manager === 'pnpm' && libraries.includes('cache') && !hasLeader) repack('cache', removeLeaderPeer);
 
-const tarballs = new Map(libraries.map((name) => [`@quorumkit/${name}`, copyToVendor(tarballOf(name))]));
+const tarballs = new Map(libraries.map((name) => [packageOf(name), copyToVendor(tarballOf(name))]));
 if (manager === 'npm') {
   run(project, `npm install ${[...tarballs.values()].join(' ')}`, 'The tarballs are in the vendor folder.');
 } else {
@@ -116,15 +118,24 @@ function rejectOverrides(folder) {
   const { resolutions, pnpm } = manifestOf(folder);
   const overridden = Object.keys({ ...resolutions, ...pnpm?.overrides });
   const yaml = /^overrides:.*(\r?\n([ #].*)?)*/m.exec(textOf(join(folder, 'pnpm-workspace.yaml')))?.[0] ?? '';
-  for (const name of libraries.map((library) => `@quorumkit/${library}`))
+  for (const name of libraries.map(packageOf))
     if (overridden.some((key) => key.endsWith(name)) || yaml.includes(name))
       fail(
         `The "overrides" or "resolutions" in ${folder} would replace the new ${name}. Remove that entry, which is not needed, and repeat this command. ${unchanged}`,
       );
 }
 
+/**
+ * @param {string} library a folder in `libs`
+ * @returns {string} the name of its package
+ */
+function packageOf(library) {
+  return manifestOf(join(checkout, 'libs', library)).name;
+}
+
 function tarballOf(library) {
-  return readdirSync(packed).find((file) => file.startsWith(`quorumkit-${library}-`));
+  const prefix = `${packageOf(library).slice(1).replace('/', '-')}-`;
+  return readdirSync(packed).find((file) => file.startsWith(prefix));
 }
 
 function repack(library, edit) {

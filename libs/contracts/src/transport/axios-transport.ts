@@ -2,8 +2,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import type { LookupFunction } from 'node:net';
 
-import type { HttpService } from '@nestjs/axios';
-import type { AxiosRequestConfig, AxiosResponse } from 'axios';
+import type { AxiosInstance, AxiosRequestConfig, AxiosResponse } from 'axios';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
@@ -63,7 +62,8 @@ export class AxiosTransport implements HttpTransport {
   private isClosed = false;
 
   constructor(
-    private readonly httpService: HttpService,
+    // Naming `HttpService` here would fail the type check of applications without the optional `@nestjs/axios`.
+    private readonly httpService: { readonly axiosRef: AxiosInstance },
     private readonly options: AxiosTransportOptions,
   ) {
     this.origin = originOf(options.baseUrl);
