@@ -17,12 +17,6 @@ import type { FollowedDatabase } from '../serving/followed-database.js';
 import { routePredictor } from './route-predictor.js';
 
 /**
- * Tags the cache's own Fastify hook as safe to skip on cache hits. `createRawFastPath` serves hits without running any
- * hooks, so an application that checks for hooks before using it can ignore a hook with this tag.
- */
-const notForHits = Symbol.for('quorumkit.cache.notForHits');
-
-/**
  * Records when each request arrives, before any middleware or guard can read data for it. The earliest place is a
  * listener on the HTTP server. A framework hook covers requests that do not pass through that server, such as those
  * from `inject()`, a serverless adapter or a second server.
@@ -72,7 +66,6 @@ export class RequestArrivals implements OnModuleInit {
         else proceed();
       });
     };
-    Object.assign(cacheArrival, { [notForHits]: true });
     if (httpAdapter.getType() === 'fastify') httpAdapter.getInstance<FastifyLike>().addHook('onRequest', cacheArrival);
     else httpAdapter.use(cacheArrival);
   }
