@@ -68,6 +68,7 @@ describe('a store that is exported and imported', () => {
     ['90fe840', 'export-2.toystore', 'data-11.json'],
     ['ff3c7a8', 'export-3.toystore', 'data-12.json'],
     ['261264a', 'export-4.toystore', 'data-13.json'],
+    ['4c524f4', 'export-5.toystore', 'data-14.json'],
   ])(
     'has the orders, idempotency keys and stock of the data folder that release %s exported',
     async (_release, exported, verified) => {

@@ -257,3 +257,24 @@ for (const [release, place, isInstalled, open] of storagesWithCron) {
     },
   );
 }
+
+const storagesWithStack = [
+  ['in a folder', true, () => folderFrom('jobs-7.tar.gz')],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('4c524f4')],
+] as const;
+
+for (const [place, isInstalled, open] of storagesWithStack) {
+  (isInstalled ? describe : describe.skip)(`a failed run that the earlier release 4c524f4 has stored ${place}`, () => {
+    it('keeps its stack and its earlier errors, which the JSON of a list omits', async () => {
+      const clock = new ClockAfterStoring('2027-01-03T03:50:00Z');
+      const jobs = (await lead({ ...(await open()), clock }, Mails)).get(LeaderJobs);
+      const stack = 'Error: bounce\n    at Work.bounce (work.js:1:1)';
+
+      const [history, list] = [await jobs.history('mail', { id: 'bounced' }), await jobs.list()];
+
+      expect(history).toMatchObject([{ outcome: 'failed', error: 'bounce 2', stack, earlierErrors: ['bounce 1'] }]);
+      expect(list.find(({ id }) => id === 'bounced')?.last?.stack).toBe(stack);
+      expect(JSON.stringify(list)).not.toMatch(/work\.js|bounce 1/);
+    }, 120_000);
+  });
+}

@@ -14,6 +14,7 @@ const dumps = {
   '90fe840': 'postgres-3.sql.gz',
   ff3c7a8: 'postgres-4.sql.gz',
   '261264a': 'postgres-5.sql.gz',
+  '4c524f4': 'postgres-6.sql.gz',
 };
 
 export type DumpedRelease = keyof typeof dumps;

@@ -32,11 +32,11 @@ describe('a store that runs the previous release', () => {
       const store = await UpgradedStore.start(previousRelease, processes, { ENGINE: server.url });
 
       const deliver = () => store.under.store.correctToy({ key: 'a', action: 'set', name: 'tux', add: 5 });
-      await expect(deliver()).rejects.toThrow(/earlier release.*Nothing was changed/);
+      expect(await deliver()).toMatchObject({ replayed: false });
 
       await store.replaceUnderLoad(processes);
 
-      expect(await deliver()).toMatchObject({ replayed: false, endedRollback: true });
+      expect(await deliver()).toMatchObject({ replayed: true });
       await store.expectEveryOrderOnce();
     },
     360_000,

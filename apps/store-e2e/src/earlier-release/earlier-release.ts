@@ -12,10 +12,12 @@ const preload = fileURLToPath(new URL('select-release.cjs', import.meta.url));
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
 /**
- * The N in `fixtures/release-N.tar.gz` of the previous release (commit 261264a), whose processes run alongside the
+ * The N in `fixtures/release-N.tar.gz` of the previous release (commit 4c524f4), whose processes run alongside the
  * tested ones during a rolling upgrade.
  */
-export const previousRelease = 8;
+export const previousRelease = 9;
+/** The N in `fixtures/release-N.tar.gz` of commit 261264a, the last release without deliveries. */
+export const release261264a = 8;
 /** The N in `fixtures/release-N.tar.gz` of commit aecdfe7, whose change log has older functions. */
 export const releaseAecdfe7 = 5;
 /** The N in `fixtures/release-N.tar.gz` of commit f488cf2, whose change log has an older schema. */

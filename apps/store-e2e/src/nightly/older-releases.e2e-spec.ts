@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { OrderRequest } from '@toystore/contracts';
-import { release0bb942a } from '../earlier-release/earlier-release.js';
+import { release0bb942a, release261264a } from '../earlier-release/earlier-release.js';
 import { allProcesses, stopUpgradedStore, UpgradedStore } from '../earlier-release/upgraded-store.js';
 import { until } from '../store-under-test.js';
 
@@ -134,4 +134,16 @@ describe('a store that records order costs, rolled back to the release 0bb942a t
       return lost.includes('\n0,tux,3,,\n') && kept.includes('\n0,tux,3,,29.97\n');
     });
   }, 600_000);
+});
+
+describe('a store whose catalog runs release 261264a', () => {
+  it('rejects a delivery until the catalog is upgraded', async () => {
+    const store = await UpgradedStore.start(release261264a, ['catalog']);
+    const deliver = () => store.under.store.correctToy({ key: 'a', action: 'set', name: 'tux', add: 5 });
+    await expect(deliver()).rejects.toThrow(/earlier release.*Nothing was changed/);
+
+    await store.replaceUnderLoad(['catalog']);
+
+    expect(await deliver()).toMatchObject({ replayed: false, endedRollback: true });
+  }, 360_000);
 });

@@ -15,8 +15,8 @@ export interface VersionedGroup extends Pick<HostedGroup, 'commandsNeeded' | 'co
   readonly log: Pick<ReplicatedLog<VersionCommand>, 'propose'>;
 }
 
-/** The newest log format version of the previous release, which is the oldest that may run alongside this one. */
-const previousReleaseVersion = logVersionWithCorrections;
+/** A peer that supports only an older log format version, as releases before 0.2.0 do, blocks an upgrade. */
+const peerVersionMin = logVersionWithCorrections;
 
 /** The interval at which the members are queried until all of them support the newest version, in ms. */
 const retryIntervalMs = 500;
@@ -50,7 +50,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * step.
    */
   get readiness(): { readonly ready: true } | { readonly ready: false; readonly reason: string } {
-    const reason = this.current < previousReleaseVersion ? this.rejection : undefined;
+    const reason = this.current < peerVersionMin ? this.rejection : undefined;
     return reason === undefined ? { ready: true } : { ready: false, reason };
   }
 
@@ -99,7 +99,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   private async queryMembers(): Promise<void> {
     const responses = await this.group.commandsOfOthers();
     this.reported = new Map(responses.map(({ id, commands }) => [id, commands ?? this.reported.get(id)]));
-    const old = responses.filter(({ commands = Infinity }) => commands < previousReleaseVersion).map(({ id }) => id);
+    const old = responses.filter(({ commands = Infinity }) => commands < peerVersionMin).map(({ id }) => id);
     const rejection = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
     if (rejection !== undefined && rejection !== this.rejection)
       this.logger.error(`The upgrade is blocked: ${rejection}.`);
@@ -122,7 +122,7 @@ export function logVersionProvider(name: string): Provider {
 /** Builds the last part of an error message about a process whose release is too old to run alongside this one. */
 export function describeTooOld(who: string): string {
   return (
-    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.6.0). ` +
+    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.7.0). ` +
     'Older stores are upgraded through each release in turn, or are stopped first (docs/upgrading.md)'
   );
 }
