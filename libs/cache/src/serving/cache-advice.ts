@@ -93,7 +93,7 @@ export class CacheAdvice {
     this.once(
       `header ${route}`,
       `A response of ${route} was not cached, because its load set ${names}, which may belong to one caller. ` +
-        'Set such a header in a middleware or a guard, which also run on hits. ' +
+        'Set such a header in a middleware, a guard or an interceptor before the cache, which also run on hits. ' +
         `If every caller who shares the entry may receive it, set storeHeaders: [${names}] in @Cached`,
     );
   }
