@@ -16,7 +16,7 @@ interface ConnectionOptions {
   readonly connections: number;
   /** Which calls use the multiplexed connection (`StreamTransport`) instead of HTTP while it is open. Default: none. */
   readonly stream?: Pick<StreamTransportOptions, 'takes' | 'sendsAtOnce'>;
-  /** GET requests below this path pass through `HttpService`, and then use a stream of their own while it is open. */
+  /** GET requests below this path use a stream of their own while it is open and `HttpService` has no interceptor. */
   readonly streamedReads?: string;
 }
 

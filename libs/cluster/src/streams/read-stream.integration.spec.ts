@@ -15,7 +15,6 @@ const gate = new EventEmitter();
 const sockets = new Set<Socket>();
 let forgotten: Set<unknown>;
 let last: { path?: string; headers: IncomingHttpHeaders };
-let intercepted: string[];
 let server: Server;
 let url: string;
 let http: HttpService;
@@ -33,7 +32,7 @@ async function untilStreamed(call = {}): Promise<void> {
 }
 
 beforeEach(async () => {
-  [forgotten, intercepted] = [new Set(), []];
+  forgotten = new Set();
   server = createServer({ keepAliveTimeout: 60_000 }, ({ url: path, headers, socket }, response) => {
     last = { path, headers };
     if (!forgotten.has(socket) && !path?.endsWith('slow')) response.end('HTTP');
@@ -67,8 +66,6 @@ beforeEach(async () => {
   expect(await send()).toBe('HTTP');
   await untilStreamed();
   await untilStreamed(order);
-  intercept(() => intercepted.push('request'));
-  http.axiosRef.interceptors.response.use((response) => (intercepted.push('response'), response));
 });
 
 afterEach(async () => {
@@ -83,17 +80,43 @@ describe('while a stream for reads is open', () => {
     ['a list', 'HTTP', { path: '/toys?page=1' }],
     ['a repeated read', 'HTTP', { isRepeat: true }],
     ['a read that the stream declines', 'HTTP', { path: '/toys/declined' }],
-  ])('%s uses %s, and passes the interceptors once', async (_, route, call) => {
-    intercept(({ headers }) => headers.set('X-Tenant', 7));
+  ])("%s uses %s, with the application's default headers", async (_, route, call) => {
+    http.axiosRef.defaults.headers.common['X-Tenant'] = 7;
 
     expect(await send(call)).toBe(route);
 
-    expect([intercepted, last.headers['x-tenant'], last.headers['content-type']]).toEqual([
-      ['request', 'response'],
-      '7',
-      undefined,
-    ]);
+    expect([last.headers['x-tenant'], last.headers['content-type']]).toEqual(['7', undefined]);
+    expect(last.headers['signature']).toBe(route === 'HTTP' ? 'yes' : undefined);
   });
+
+  it.each(['request', 'response'] as const)('a read uses HTTP only while there is a %s interceptor', async (kind) => {
+    const interceptors = http.axiosRef.interceptors[kind];
+    let count = 0;
+    const id = interceptors.use(<Value>(value: Value): Value => (count++, value));
+
+    expect([await send(), await send(order), count]).toEqual(['HTTP', 'stream', 1]);
+    interceptors.eject(id);
+
+    expect(await send()).toBe('stream');
+  });
+
+  it('a response interceptor receives the HTTP request of a read', async () => {
+    const paths: string[] = [];
+    http.axiosRef.interceptors.response.use((response) => (paths.push(response.request.path), response));
+
+    await send();
+
+    expect(paths).toEqual(['/toys/tux']);
+  });
+
+  it.each([{ timeout: 20_000 }, { params: { a: 1 } }, { auth: { username: 'a', password: 'b' } }])(
+    'a read uses HTTP if the application has the default %j',
+    async (settings) => {
+      Object.assign(http.axiosRef.defaults, settings);
+
+      expect(await send()).toBe('HTTP');
+    },
+  );
 
   it.each<[string, () => object, object]>([
     ['parameters', () => ({ params: { a: 1 } }), { path: '/toys/tux?a=1', headers: { signature: 'yes' } }],
