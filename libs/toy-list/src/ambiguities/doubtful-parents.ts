@@ -3,7 +3,7 @@ import { addToGroup, groupBy } from '../group-by.js';
 import { describingOptions, linesOf, stockOf } from '../rows/inferred-parents.js';
 import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
 import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
-import type { RowSelection } from '../rows/rows-for-sale.js';
+import { isAttachment, type RowSelection } from '../rows/rows-for-sale.js';
 import { cellOf, type ToyColumns } from '../table/toy-columns.js';
 import { toyNameOf } from '../rows/toy-name.js';
 import { confirmChoice, isConfirmed, skipChoices } from './parent-choices.js';
@@ -58,7 +58,9 @@ function unusedReferences(columns: ToyColumns, selection: RowSelection): readonl
   if (roles.has('parent')) return [];
   const rows = all.map(({ row }) => row);
   const isSold = new Set(sold.map(({ row }) => row));
-  const keys = keyIndexes(header, rows, roles.get('name')?.[0] ?? -1);
+  // An image or a video has an id of its own, or its product's handle, but is never a parent.
+  const products = all.filter((each) => !isAttachment(each, columns)).map(({ row }) => row);
+  const keys = keyIndexes(header, products, roles.get('name')?.[0] ?? -1);
   const decided = new Set([...[...roles.values()].flat(), ...dismissed, ...empty]);
   return [...header.cells.keys()].flatMap((offset) => {
     const resolves = (key: string): boolean =>

@@ -57,6 +57,12 @@ function whyMalformed({ row, ancestors }: ProductRow): string | undefined {
   return row.defect ?? (product && `the row of its product on line ${product.line} is malformed`);
 }
 
+/** Whether the row only adds something, such as an image or a video, to a product. */
+export function isAttachment(each: ProductRow, columns: ToyColumns): boolean {
+  const isUnnamed = each.kind === 'product' && cellOf(each.row, columns, 'name') === '';
+  return (each.kind === 'attachment' || isUnnamed) && whyNoToy(each, columns) !== undefined;
+}
+
 export function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
   const { row, kind, ancestors } = each;
   if (isParent(each)) return 'its variants are imported instead';
