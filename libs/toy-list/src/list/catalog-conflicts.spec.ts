@@ -28,6 +28,20 @@ describe('--column option', () => {
     expect(message).toContain('"Kite (green)"');
   });
 
+  it.each([
+    ['a new toy is renamed', 'Kite (green),green,2,14', 'Kite (green) 2 1400'],
+    ['the cell of an existing toy is emptied', 'Kite,,2,14', 'Kite 2 1400'],
+  ])('stays in the command, and doubles no toy after %s', (_, edited, toy) => {
+    const withRow = (row: string): string =>
+      read(`Name,Colour,Stock,Price / ${row} / Drum,red,3,9`, ['Kite', 'Drum (red)'], '--column option=Colour');
+
+    const message = withRow('Kite,green,2,14');
+
+    expect(message).toMatch(/exactly the --column options .* adding none and dropping none[^]*new toy.*empty the/);
+    expect(message).not.toContain('without');
+    expect(withRow(edited)).toBe(`${toy}; Drum (red) 3 900`);
+  });
+
   it('is offered only if it renames no toy', () => {
     expect([[], ['Kite']].map((names) => read(skus, names).includes('option=SKU'))).toEqual([true, false]);
   });
@@ -103,5 +117,50 @@ describe('a list that 0.6.0 accepted, with an option that its title repeats', ()
     expect(read(sizes(title, 'Extra Large', 'S'), [], '--column option=Size')).toBe(
       `${title} 1 1200; ${title} (S) 2 1200`,
     );
+  });
+});
+
+describe.each(['', 'red'])('--long-names shorten, for similar names with the option %j', (option) => {
+  const long = 'Hand-painted stacking rainbow of solid beech wood for toddlers from two years';
+  const [a, b, c] = [`${long} A`, `${long} B`, `${long} C`];
+  const list = (titles: readonly string[], names: readonly string[]): string =>
+    read(
+      ['Title,Option1 Value,Qty,Price', ...titles.map((title) => `${title},${option},1,12`)].join(' / '),
+      names,
+      '--long-names shorten',
+    );
+  const namesOf = (titles: readonly string[], names: readonly string[] = []): readonly string[] =>
+    list(titles, names).replaceAll(' 1 1200', '').split('; ');
+  const [untagged = ''] = namesOf([a]);
+  const [tagA = '', tagB = '', tagC = ''] = namesOf([a, b, c]);
+
+  it('tags only the names of a first import that would become equal', () => {
+    expect([untagged, tagA, tagB].map((name) => / #[\da-f]{8}$/.test(name))).toEqual([false, true, true]);
+  });
+
+  it.each([
+    ['a repeated lone row', [a], [untagged], [untagged]],
+    ['repeated similar rows', [b, a], [tagA, tagB], [tagB, tagA]],
+    ['a lone row among unrelated toys', [a], ['Kite #0123abcd'], [untagged]],
+    ['a partial list', [a], [tagA, tagB], [tagA]],
+    ['a row that the catalog has under both names', [a], [untagged, tagA], [tagA]],
+    ['rows that the catalog has under both names', [a, b], [untagged, tagA, tagB], [tagA, tagB]],
+    ['a lone new row that resembles tagged toys', [c], [tagA, tagB], [tagC]],
+    ['a new row next to a tagged toy', [a, c], [tagA], [tagA, tagC]],
+  ])('names %s', (_, titles, names, expected) => {
+    expect(namesOf(titles, names)).toEqual(expected);
+  });
+
+  it.each([
+    ['no row', [untagged]],
+    ['one row', [untagged, tagB]],
+  ])('rejects two rows for an untagged toy if %s has a tagged toy', (_, names) => {
+    expect(list([a, b], names)).toMatch(/line 2: .*existing toy[^]*Edit the start.*toys remove/);
+    expect(list([a, b], names)).toContain(JSON.stringify(untagged));
+  });
+
+  it('accepts those rows after the new name is edited, or the old toy is removed', () => {
+    expect(namesOf([a, `Big ${b}`], [untagged])).toEqual([untagged, expect.stringMatching(/^Big /)]);
+    expect(namesOf([a, b], ['Kite'])).toEqual([tagA, tagB]);
   });
 });

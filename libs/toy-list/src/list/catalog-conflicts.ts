@@ -25,8 +25,29 @@ export function renamedToys(rows: readonly ProductRow[], context: NamingContext)
     if (known === undefined || existing.has(text)) return [];
     return {
       where: `line ${rows[offset]?.row.line}: --column option would add ${quoted(text)}, with its stock, alongside ${quoted(known.text)}`,
-      wanted: 'imported without that option, after you rename any new toy',
-      advice: 'Edit the name of each row that is a new toy, for example from "Kite" to "Kite (green)".',
+      wanted: 'imported with exactly the --column options of your earlier imports, adding none and dropping none',
+      advice:
+        'With those options, edit the name of a new toy, for example from "Kite" to "Kite (green)". For an existing toy, empty the newly filled cell.',
+    };
+  });
+}
+
+/** Finds the rows that `--long-names shorten` cannot name, because several rows may be the same existing toy. */
+export function contestedNames(
+  rows: readonly ProductRow[],
+  context: NamingContext,
+): readonly (ToyProblem & { readonly line: number })[] {
+  if (context.options.longNames !== 'shorten' || context.existing.size === 0) return [];
+  const names = listNames(rows, context);
+  return rows.flatMap(({ row: { line } }, offset) => {
+    const contested = names[offset]?.contested;
+    if (contested === undefined) return [];
+    return {
+      where: `line ${line}: this name and another are both shortened to that of the existing toy ${quoted(contested)}`,
+      wanted: 'clear which row is that toy',
+      advice:
+        'Edit the start of the name of each other toy. Or remove the existing toy with toys remove NAME: the import then adds it again, with a tag and with the stock in this list.',
+      line,
     };
   });
 }

@@ -3,7 +3,7 @@ import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-p
 import type { ExistingToys } from '../rows/list-names.js';
 import { describeUnused } from '../table/column-candidates.js';
 import { type GivenOptions, type ListOptions, readListOptions } from '../table/list-options.js';
-import { pricesSetToCost, renamedToys } from './catalog-conflicts.js';
+import { contestedNames, pricesSetToCost, renamedToys } from './catalog-conflicts.js';
 import { listReading } from './list-reading.js';
 import { withWarnings } from './list-warnings.js';
 import { excludedRowChoices, otherColumnChoices } from '../ambiguities/nothing-to-sell.js';
@@ -111,7 +111,11 @@ function readToys(text: string, options: ListOptions, existing: ExistingToys): P
     sold: selection.sold.filter(({ row }) => !unusable.has(row.line)),
   });
   if (totals.length > 0) return { kind: 'invalid', problems: shortened(totals), reading };
-  const conflicts = [...renamedToys(selection.sold, context), ...pricesSetToCost(toys, context)];
+  const conflicts = [
+    ...renamedToys(selection.sold, context),
+    ...contestedNames(selection.sold, context).filter(({ line }) => !unusable.has(line)),
+    ...pricesSetToCost(toys, context),
+  ];
   if (conflicts.length > 0) return { kind: 'invalid', problems: shortened(conflicts), reading };
   const bytes = toys.reduce((sum, toy) => sum + Buffer.byteLength(JSON.stringify(toy)) + 1, 0);
   if (bytes > storedBytesMax)

@@ -8,6 +8,7 @@ import {
   type NameParts,
   namePartsOf,
   nameWith,
+  type ShortenedName,
   shortenedNames,
   type ToyName,
   type VariantOption,
@@ -22,10 +23,8 @@ export interface NamingContext {
   readonly existing: ExistingToys;
 }
 
-export interface ListedName extends ToyName {
-  /** The toy's name, after any shortening. */
-  readonly text: string;
-}
+/** `text` is the toy's name, after any shortening. */
+export type ListedName = ToyName & ShortenedName;
 
 /** Of the options that a title repeats, this many are tried with and without, to find the row's toy in the catalog. */
 const repeatedOptionsMax = 3;
@@ -41,8 +40,8 @@ export function listNames(
   const parts = rows.map((row) => namePartsOf(row, columns));
   const named = (keeps: (option: VariantOption, of: NameParts) => boolean): readonly ListedName[] => {
     const names = parts.map((each) => nameWith(each, (option) => !option.isInTitle || keeps(option, each)));
-    const short = options.longNames === 'shorten' ? shortenedNames(names) : [];
-    return names.map((name, offset) => ({ ...name, text: short[offset] ?? name.product + name.suffix }));
+    const short = options.longNames === 'shorten' ? shortenedNames(names, existing) : [];
+    return names.map((name, offset) => ({ ...name, ...(short[offset] ?? { text: name.product + name.suffix }) }));
   };
   const repeatedIn = (each: NameParts): readonly VariantOption[] => each.options.filter(({ isInTitle }) => isInTitle);
   const repeatedCount = parts.reduce((most, each) => Math.max(most, repeatedIn(each).length), 0);

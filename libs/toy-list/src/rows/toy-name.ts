@@ -13,6 +13,7 @@ export interface ToyName {
 
 /** Matches the placeholder option values that shop systems export for a product without variants. */
 const noOption = /^(?:default title|regular)?$/i;
+const tagPattern = / #[\da-f]{8}$/;
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
 export interface VariantOption {
@@ -74,20 +75,39 @@ export function isTooLong(name: string): boolean {
   return name.length > productNameLengthMax && lengthOf(name) > productNameLengthMax;
 }
 
+export interface ShortenedName {
+  readonly text: string;
+  /** The name of an existing toy that this row and another one both shorten to, so that either may be that toy. */
+  readonly contested?: string;
+}
+
 /**
- * Shortens the names that are too long. Names that would become equal each get a hash of their full name appended, so
- * that the order of the rows does not decide which toy gets which name.
+ * Shortens the names that are too long. Names that would become equal each get a hash of their full name as a tag, so
+ * that the order of the rows does not decide which toy gets which name. Whether a name needs its tag depends on the
+ * other rows, so a row keeps the form that the catalog has.
  */
-export function shortenedNames(names: readonly ToyName[]): readonly string[] {
+export function shortenedNames(
+  names: readonly ToyName[],
+  existing: ReadonlyMap<string, unknown>,
+): readonly ShortenedName[] {
   const short = names.map((name) => shortened(name, ''));
   const counts = new Map<string, number>();
   for (const name of short) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const taggedStems = new Set([...existing.keys()].filter((name) => tagPattern.test(name)).map(withoutTag));
   return names.map((name, offset) => {
-    const candidate = short[offset] ?? '';
-    if (counts.get(candidate) === 1) return candidate;
-    const digest = createHash('sha256').update(`${name.product}${name.suffix}`).digest('hex');
-    return shortened(name, ` #${digest.slice(0, 8)}`);
+    const full = name.product + name.suffix;
+    if (!isTooLong(full)) return { text: full };
+    const tagged = shortened(name, ` #${createHash('sha256').update(full).digest('hex').slice(0, 8)}`);
+    if (existing.has(tagged)) return { text: tagged };
+    const untagged = short[offset] ?? '';
+    const isShared = counts.get(untagged) !== 1;
+    if (existing.has(untagged)) return isShared ? { text: tagged, contested: untagged } : { text: untagged };
+    return { text: isShared || taggedStems.has(withoutTag(tagged)) ? tagged : untagged };
   });
+}
+
+function withoutTag(name: string): string {
+  return name.replace(tagPattern, '');
 }
 
 function shortened({ product, suffix }: ToyName, tag: string): string {

@@ -115,7 +115,8 @@ case and accents, and * matches any text. "Discontinued=" matches an empty cell.
 --column, --ignore, --only and --skip can be repeated. A row must match one --only value in each
 column that has any. --only replaces the automatic reading of a status column, and --skip adds to
 it. --ignore-others also turns off the check for suspected parent rows. --long-names shorten cuts a
-name at a word, and adds a tag to names that would become equal.
+name at a word, and adds a tag to names that would become equal. An existing toy keeps its name, with
+or without a tag. The import stops if several rows shorten to the name of an untagged toy.
 
 Roles for --column:
   name, price  the name and the regular price
