@@ -1,4 +1,4 @@
-import { Body, Controller, HttpCode, Post } from '@nestjs/common';
+import { Body, Controller, HttpCode, Logger, Post } from '@nestjs/common';
 import {
   catalogRoutes,
   correctedQuantityMax,
@@ -20,6 +20,7 @@ import { ProblemError } from '@toystore/service';
 import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { toRetryableProblem } from '../stock/repeat-later.js';
+import { describeCorrection } from './describe-correction.js';
 
 const suggestionsMax = 3;
 
@@ -29,6 +30,8 @@ const suggestionsMax = 3;
  */
 @Controller([catalogRoutes.corrections, catalogRoutes.deliveries])
 export class CorrectionsController {
+  private readonly logger: Logger = new Logger(CorrectionsController.name);
+
   constructor(
     private readonly corrections: CorrectToys,
     private readonly machine: StockStateMachine,
@@ -47,6 +50,7 @@ export class CorrectionsController {
         throw toRetryableProblem('The correction was not applied', error, this.leadership);
       });
     if (outcome.kind !== 'corrected') throw this.problemOf(outcome, request);
+    this.logger.log(describeCorrection(correction, outcome));
     const { before, after, replayed, first } = outcome;
     return { before, ...(after && { after }), replayed, endedRollback: first };
   }

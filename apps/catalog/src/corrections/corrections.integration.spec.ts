@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { Logger } from '@nestjs/common';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { productFields } from '@toystore/contracts';
 import { CachePublisher, PublisherOverloadedError, PublisherStoppedError } from '@quorumkit/cache';
@@ -229,4 +230,53 @@ it('a delivery is rejected while another catalog supports only corrections', asy
   const responses = [await correct({ key: 'c', action: 'set', name: 'tux', add: 1 }), await correct(setTux)];
 
   expect([...responses.map(({ status }) => status), logVersion()]).toEqual([501, 200, 5]);
+});
+
+describe("the log of an operator's changes", () => {
+  let lines: unknown[];
+  let stopWatching: () => void;
+  beforeEach(() => {
+    lines = [];
+    const spy = jest.spyOn(Logger.prototype, 'log').mockImplementation((line) => void lines.push(line));
+    stopWatching = () => spy.mockRestore();
+  });
+  afterEach(() => stopWatching());
+  const changes = (): unknown[] =>
+    lines.filter((line) => /^(?:Correction|Delivery|Removal|Import)\b/.test(String(line)));
+  const list = 'name,quantity,price\ntux,1,9\nkite,2,3\ndrum,2,3\n';
+
+  it.each([
+    [{ ...setTux, priceCents: 1999 }, 'Correction of "tux": stock 10 to 50, price 25.99 to 19.99'],
+    [{ key: 'a', action: 'set', name: 'tux', add: 5 }, 'Delivery of "tux": stock 10 to 15'],
+    [{ ...removeTux, name: 'ball/bat? 50% #1' }, 'Removal of "ball/bat? 50% #1": stock was 1'],
+  ])('has one line for %j, and marks its retry', async (correction, line) => {
+    await correct(correction);
+    await correct(correction);
+
+    expect(changes()).toEqual([line, `${line} (repeated)`]);
+  });
+
+  it('has the counts of an import, and marks its retry', async () => {
+    await catalog.sendToys(list, 'apply=true');
+    await catalog.sendToys(list, 'apply=true');
+
+    expect(changes()).toEqual([
+      'Import: 2 added, 1 repriced, 0 updated, 0 unchanged',
+      'Import: 0 added, 0 repriced, 0 updated, 3 unchanged (repeated, or already up to date)',
+    ]);
+  });
+
+  it('has no line for a sale, a dry run, a rejection or a replay', async () => {
+    await correct(setTux);
+    lines = [];
+
+    await catalog.debit([{ intent: 1, name: 'tux', quantity: 3 }]);
+    await catalog.sendToys(list, 'apply=false');
+    await catalog.sendToys('name,quantity,price\nkite,x,y\n', 'apply=true');
+    await correct({ ...removeTux, name: 'nothing' });
+    await correct({ ...setTux, quantity: 7 });
+    await restart();
+
+    expect(changes()).toEqual([]);
+  });
 });

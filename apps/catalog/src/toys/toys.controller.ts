@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Header, HttpCode, Inject, Post, Query } from '@nestjs/common';
+import { Body, Controller, Get, Header, HttpCode, Inject, Logger, Post, Query } from '@nestjs/common';
 import { catalogRoutes, type ToyImportReport, toyListBytesMax } from '@toystore/contracts';
 import {
   CatalogEpoch,
@@ -20,6 +20,8 @@ import { ToyListParser } from './toy-list-parser.js';
 /** `/toys` exports the products as a toy list, and imports new toys and prices from one. */
 @Controller(catalogRoutes.toys)
 export class ToysController {
+  private readonly logger: Logger = new Logger(ToysController.name);
+
   constructor(
     private readonly parser: ToyListParser,
     private readonly importToys: ImportToys,
@@ -61,6 +63,7 @@ export class ToysController {
       : this.importToys.preview(toys, fields);
     if (outcome.kind === 'too_many')
       throw invalidList(`with it there would be ${outcome.count} toys, more than the catalog may have`);
+    if (applied) this.logger.log(describeImport(outcome));
     const { added, repriced, updated, unchanged, unlisted } = outcome.plan;
     return {
       applied,
@@ -84,6 +87,14 @@ export class ToysController {
     const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
     throw invalidList(`\n${lines.join('\n')}`);
   }
+}
+
+/** An import has no idempotency key, so its retry cannot be distinguished from another import that changes nothing. */
+function describeImport({ plan }: Extract<ImportOutcome, { kind: 'imported' }>): string {
+  const { added, repriced, updated = [], unchanged } = plan;
+  const counts = `${added.length} added, ${repriced.length} repriced, ${updated.length} updated, ${unchanged} unchanged`;
+  const isEmpty = added.length + repriced.length + updated.length === 0;
+  return `Import: ${counts}${isEmpty ? ' (repeated, or already up to date)' : ''}`;
 }
 
 function invalidList(why: string): ProblemError {
