@@ -14,6 +14,10 @@ const names = [
   'big yoyo',
   'yo-yo',
   'Spider-Man 3-5',
+  'T Rex',
+  'Jack-in the Box 2',
+  'Yoga Mat',
+  'Dice 3 5',
 ];
 const search = new ToySearch(names.map((name) => ({ name })));
 
@@ -33,6 +37,13 @@ describe('the search for toys', () => {
     ['spider man', ['Spider-Man 3-5']],
     ['spiderman 3-', ['Spider-Man 3-5']],
     ['35', []],
+    ['3-5', ['Spider-Man 3-5']],
+    ['t-rex', ['T Rex']],
+    ['T–Rex', ['T Rex']],
+    ['jack-in-the-box-2', ['Jack-in the Box 2']],
+    ['rubiks-cube', ["Rubik's cube"]],
+    ['rex-t', []],
+    ['t-(', []],
     ['.*', []],
     ['fóx', ['Fox', 'red fox']],
     [' ', names],

@@ -29,6 +29,12 @@ function joined(folded: string): string {
   return folded.replace(/(?<=\p{L})[\p{Pd}'.]|[\p{Pd}'.](?=\p{L})/gu, '');
 }
 
+/** Matches a word of a query in a `joined` name. A hyphen after a letter also matches a space. */
+function patternOf(folded: string): RegExp {
+  const parts = folded.split(/(?<=\p{L})\p{Pd}/u).map((part) => joined(part).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  return new RegExp(parts.join('\\s*'));
+}
+
 /** Finds toys by name, ignoring case, accents, and hyphens, apostrophes and dots within words. */
 export class ToySearch<Toy extends { readonly name: string }> {
   private index: readonly { readonly toy: Toy; readonly folded: string; readonly plain: string }[] | undefined;
@@ -39,10 +45,10 @@ export class ToySearch<Toy extends { readonly name: string }> {
   find(query: string): readonly Toy[] {
     const phrase = fold(query).trim();
     if (phrase === '') return this.toys;
-    const words = phrase.split(/\s+/).map((folded) => ({ folded, plain: joined(folded) }));
+    const words = phrase.split(/\s+/).map((folded) => ({ folded, pattern: patternOf(folded) }));
     this.index ??= this.toys.map((toy) => ({ toy, folded: fold(toy.name), plain: joined(fold(toy.name)) }));
     return this.index
-      .filter(({ folded, plain }) => words.every((word) => folded.includes(word.folded) || plain.includes(word.plain)))
+      .filter(({ folded, plain }) => words.every((word) => folded.includes(word.folded) || word.pattern.test(plain)))
       .sort(
         (a, b) =>
           Number(b.folded === phrase) - Number(a.folded === phrase) ||
