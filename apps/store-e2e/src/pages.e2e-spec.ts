@@ -98,6 +98,55 @@ const timeoutMs = 60_000;
 
     await orders.nth(1).waitFor();
     expect((await orders.allInnerTexts()).map((text) => text.includes('Lost'))).toEqual([false, true]);
+    await page.setViewportSize({ width: 360, height: 640 });
+    expect(await page.locator('#orders-toggle').innerText()).toMatch(/^Orders\s+1 lost$/);
+    expect(await page.locator('#orders').isVisible()).toBe(false);
+    await page.close();
+  }, 120_000);
+
+  it('the shop lines up the Buy buttons of a row when a name wraps, also after a resize and a search', async () => {
+    const page = await openPage();
+    const names = [
+      'ox',
+      'Hand-painted stacking rainbow of solid beech wood for toddlers',
+      'box',
+      'Wooden fox on four red wheels',
+    ];
+    const data = names.map((name) => ({ name, price: 5, quantity: 9 }));
+    await page.route('**/products?page=*', (route) => route.fulfill({ json: { data } }));
+    const aligned = (count: number): Promise<void> =>
+      until('the buttons line up', () =>
+        page.evaluate<boolean>(`(() => {
+          const top = (element) => element.getBoundingClientRect().top;
+          const buttons = [...document.querySelectorAll('.buy')];
+          return buttons.length === ${count} && buttons.every((a) => buttons.every((b) =>
+            top(a.closest('.toy')) !== top(b.closest('.toy')) || Math.abs(top(a) - top(b)) < 1));
+        })()`),
+      );
+
+    await page.goto(sut.store.url);
+    await aligned(4);
+    await page.setViewportSize({ width: 600, height: 900 });
+    await aligned(4);
+    await page.locator('#search').fill('ox');
+    await aligned(3);
+    await page.close();
+  }, 120_000);
+
+  it('the /lab dashboard gives no term the red of an error', async () => {
+    const page = await openPage();
+    await page.goto(sut.store.pageUrls[0] as string);
+
+    const colours = await page.evaluate<number[][]>(`[0, 1, 2, 3, 4].map((tone) => {
+      const row = document.body.appendChild(document.createElement('div'));
+      row.className = 'entries';
+      const entry = row.appendChild(document.createElement('i'));
+      entry.dataset.tone = tone;
+      return getComputedStyle(entry).backgroundColor.match(/\\d+/g).map(Number);
+    })`);
+
+    expect(new Set(colours.map(String)).size).toBe(5);
+    expect(colours.filter(([red = 0, green = 0, blue = 0]) => red > 2 * Math.max(green, blue))).toEqual([]);
     await page.close();
   }, 120_000);
 

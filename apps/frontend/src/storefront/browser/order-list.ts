@@ -77,7 +77,10 @@ export class OrderList {
     const { list, hint, count } = this.elements;
     const receipts = this.receipts.of(this.storeTag);
     list.replaceChildren(...receipts.map(row));
-    count.textContent = receipts.length === 0 ? '' : String(receipts.length);
+    // On a phone the list is folded, and only its button is visible.
+    const lostCount = receipts.filter(({ isLost }) => isLost === true).length;
+    if (lostCount > 0) count.textContent = `${lostCount} lost`;
+    else count.textContent = receipts.length === 0 ? '' : String(receipts.length);
     hint.hidden = receipts.length > 0 && this.receipts.areSaved;
     hint.textContent = this.receipts.areSaved
       ? 'Orders that you place in this browser are listed here.'

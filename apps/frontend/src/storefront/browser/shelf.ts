@@ -1,4 +1,5 @@
 import type { ProductView } from '@toystore/contracts';
+import { RowAlignment } from './row-alignment.js';
 import { fetchShelf, toysPerPage } from './store-api.js';
 import { type CardOptions, ToyCard } from './toy-card.js';
 import { ToySearch } from './toy-search.js';
@@ -33,10 +34,13 @@ export class Shelf {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private latestRequest = 0;
   private pages = 1;
+  private readonly rows: RowAlignment = new RowAlignment();
   private readonly sight = new IntersectionObserver(
     (changes) => {
-      for (const { target, isIntersecting } of changes)
+      for (const { target, isIntersecting } of changes) {
         this.cards.get((target as HTMLElement).dataset['name'] ?? '')?.showNear(isIntersecting);
+        this.rows.setNear(target as HTMLElement, isIntersecting);
+      }
     },
     // Render a toy's order form one screen before it scrolls into view, so that a keyboard user can tab to it.
     { rootMargin: '100% 0px' },
@@ -50,6 +54,7 @@ export class Shelf {
 
   start(): void {
     this.elements.list.replaceChildren(...Array.from({ length: 8 }, ghost));
+    this.rows.watch(this.elements.list);
     document.addEventListener('visibilitychange', () =>
       document.hidden ? clearTimeout(this.timer) : void this.refresh(),
     );
@@ -137,9 +142,11 @@ export class Shelf {
     for (const card of before) {
       if (this.shown.has(card)) continue;
       this.sight.unobserve(card.element);
+      this.rows.setNear(card.element, false);
       card.element.remove();
     }
     this.arrange([...this.shown].map(({ element }) => element));
+    this.rows.schedule();
     this.elements.list.setAttribute('aria-busy', 'false');
   }
 
