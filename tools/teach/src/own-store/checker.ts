@@ -9,6 +9,7 @@ import { load } from './load-check.js';
 import { api, catchUp, failover, replication, restart } from './order-checks.js';
 import { errors, overselling, restocking } from './stock-checks.js';
 import type { StoreFile } from './store-file.js';
+import { expectNoPortTakenByOthers } from './taken-ports.js';
 import { Failed, NotChecked, Trial } from './trial.js';
 
 export interface CheckResult {
@@ -16,7 +17,7 @@ export interface CheckResult {
   readonly rule: string;
   readonly result: 'passed' | 'failed' | 'not-checked';
   readonly detail: string;
-  /** The last requests and faults, followed by the output of any service that has crashed. */
+  /** The last requests and faults, followed by the output of every service after a failure, or else of any that has crashed. */
   readonly evidence: readonly string[];
 }
 
@@ -39,6 +40,8 @@ const checks: Record<CheckName, readonly [run: (trial: Trial) => Promise<string>
 };
 
 const evidenceLinesMax = 60;
+/** A service may print a traceback just after the response that fails a check. */
+const lateOutputMs = 200;
 
 /** Runs checks in sequence, each on a new store. */
 export class Checker {
@@ -82,14 +85,14 @@ export class Checker {
     process.once('exit', close);
     try {
       await this.open(trial);
-      return { result: 'passed', detail: await run(trial), evidence: this.evidenceOf(trial) };
+      return { result: 'passed', detail: await run(trial), evidence: this.evidenceOf(trial, 'passed') };
     } catch (error) {
       if (!(error instanceof Failed || error instanceof NotChecked)) throw error;
-      return {
-        result: error instanceof Failed ? 'failed' : 'not-checked',
-        detail: error.message,
-        evidence: this.evidenceOf(trial),
-      };
+      const result = error instanceof Failed ? 'failed' : 'not-checked';
+      await sleep(lateOutputMs);
+      const evidence = this.evidenceOf(trial, result);
+      if (!this.hasOpened) await expectNoPortTakenByOthers(trial);
+      return { result, detail: error.message, evidence };
     } finally {
       process.off('exit', close);
       close();
@@ -99,18 +102,21 @@ export class Checker {
   private async open(trial: Trial): Promise<void> {
     try {
       await trial.open();
-      this.hasOpened = true;
     } catch (error) {
       if (!(error instanceof Failed)) throw error;
       if (this.hasOpened) throw new NotChecked(`The store did not start again: ${error.message}`);
       if (trial.services.some(({ crash }) => crash) || (await acceptsConnections(this.file.url))) throw error;
       throw new Failed(`Nothing listens at ${this.file.url}. Check "url" and "frontend", or raise --timeout.`);
     }
+    // A service may survive a taken port, and the store may open without it.
+    const blocked = this.hasOpened ? undefined : trial.services.find(({ isPortTaken }) => isPortTaken);
+    if (blocked) throw new Failed(`${blocked.name} does not listen, because its address is in use.`);
+    this.hasOpened = true;
   }
 
-  private evidenceOf({ events, services }: Trial): string[] {
+  private evidenceOf({ events, services }: Trial, result: CheckResult['result']): string[] {
     const outputs = services
-      .filter(({ crash, output }) => crash !== undefined || (!this.hasOpened && output !== ''))
+      .filter(({ crash, output }) => crash !== undefined || (result === 'failed' && output !== ''))
       .flatMap(({ name, crash, output }) =>
         `${crash ? `${crash}. It` : name} printed:\n${output.trimEnd()}`.split('\n'),
       );

@@ -1,7 +1,10 @@
 // Each check returns what it has observed, or throws `Failed` or `NotChecked`. None knows which replica leads.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Service } from './service.js';
+import { simultaneousOrders } from './stock-checks.js';
 import { Failed, type Order, type Trial } from './trial.js';
+
+const ordersPerRound = 2;
 
 /** The time that a restarted replica has to rejoin before the next one is killed. The API does not show when it has. */
 const rejoinMsOf = ({ timeoutMs }: Trial): number => Math.max(3000, timeoutMs / 10);
@@ -21,7 +24,7 @@ export async function failover(trial: Trial): Promise<string> {
 export async function replication(trial: Trial): Promise<string> {
   for (const replica of trial.replicas) {
     // These orders are new, because a restart may have copied the earlier ones.
-    const orders = await withNewOrders(trial, []);
+    const orders = await withSimultaneousOrders(trial, await withNewOrders(trial, []));
     await without(trial, replica, () => expectOrders(trial, orders));
   }
   return 'The latest orders were found without each replica.';
@@ -39,10 +42,25 @@ export async function catchUp(trial: Trial): Promise<string> {
 export async function restart(trial: Trial): Promise<string> {
   const orders = await withNewOrders(trial, []);
   for (const replica of trial.replicas) trial.kill(replica);
-  await trial.start(...trial.replicas);
+  await trial.startReplicas();
   await sleep(rejoinMsOf(trial));
-  await expectOrders(trial, await withNewOrders(trial, orders));
-  return 'The orders were found, and new orders received new numbers.';
+  let first = await trial.placeOrder().catch((error: unknown) => {
+    if (!(error instanceof Failed)) throw error;
+    return undefined;
+  });
+  const remark = first ? '' : ' The frontend was restarted too, because no order succeeded with the old one.';
+  try {
+    // A frontend may give up while all replicas are down. Others keep running, because they may number the orders.
+    if (first === undefined) {
+      trial.kill(trial.frontend);
+      await trial.start(trial.frontend);
+      first = await trial.placeOrder();
+    }
+    await expectOrders(trial, withOrder(withOrder(orders, first), await trial.placeOrder()));
+  } catch (error) {
+    throw error instanceof Failed ? new Failed(`${error.message}${remark}`) : error;
+  }
+  return `The orders were found, and new orders received new numbers.${remark}`;
 }
 
 async function without(trial: Trial, replica: Service, action: () => Promise<unknown>): Promise<void> {
@@ -53,14 +71,41 @@ async function without(trial: Trial, replica: Service, action: () => Promise<unk
 }
 
 async function withNewOrders(trial: Trial, earlier: readonly Order[]): Promise<readonly Order[]> {
-  const orders = [...earlier];
-  while (orders.length < earlier.length + 2) {
-    const order = await trial.placeOrder();
-    if (orders.some(({ number }) => number === order.number))
-      throw new Failed(`Two orders received the number ${order.number}.`);
-    orders.push(order);
-  }
+  let orders = earlier;
+  for (let count = 0; count < ordersPerRound; count++) orders = withOrder(orders, await trial.placeOrder());
   return orders;
+}
+
+/** Adds only the acknowledged orders, because a store may reject an order while it processes another. */
+async function withSimultaneousOrders(trial: Trial, earlier: readonly Order[]): Promise<readonly Order[]> {
+  const placed = await Promise.all(
+    (await itemsToOrderTogether(trial)).map(async (name): Promise<Order[]> => {
+      const result = await trial.buy(name, 1);
+      return result?.kind === 'placed' ? [{ name, number: result.orderNumber }] : [];
+    }),
+  );
+  return placed.flat().reduce(withOrder, earlier);
+}
+
+/** Repeats an item only if too few are in stock, and leaves enough stock for the orders that must succeed later. */
+async function itemsToOrderTogether(trial: Trial): Promise<string[]> {
+  const reserve = ordersPerRound * (trial.replicas.length - 1);
+  const names: string[] = [];
+  let total = 0;
+  for (const name of trial.file.items) {
+    if (names.length >= simultaneousOrders && total >= simultaneousOrders + reserve) break;
+    const stock = await trial.stockOf(name);
+    if (stock > 0) names.push(name);
+    total += stock;
+  }
+  const length = Math.min(simultaneousOrders, total - reserve);
+  return Array.from({ length }, (_, at) => names[at % names.length] as string);
+}
+
+function withOrder(orders: readonly Order[], order: Order): readonly Order[] {
+  if (orders.some(({ number }) => number === order.number))
+    throw new Failed(`Two orders received the number ${order.number}.`);
+  return [...orders, order];
 }
 
 async function expectOrders(trial: Trial, orders: readonly Order[]): Promise<void> {

@@ -22,9 +22,25 @@ const help = `
 Checks:
 ${names.map((name) => `  ${name.padEnd(25)}${ownStoreGuarantees[name]}`).join('\n')}
 
-The catalog starts first, then the replicas, and then the frontend; the checker waits for each to
-listen. A replica restarts with the same command, and then has a tenth of --timeout to rejoin, but
-at least 3 s.
+The form of the API is detected, unless the file sets "api" to "toys" or "stocks".
+
+The catalog starts first, and the checker waits for it to listen. Each replica then starts when the
+previous one listens, or after 3 s. If a replica has crashed 2 s after the last start, other than on
+a taken port, the replicas are started together, once. The frontend starts 2 s after the replicas.
+
+A service that crashes because its address is in use is retried for 70 s. If it cannot listen at the
+store's first start, nor in one further attempt alone, nothing is graded.
+
+A replica restarts with the same command, and then has a tenth of --timeout to rejoin, but at least
+3 s. The check "restart" starts the replicas in turn again. It restarts the frontend only if no order
+succeeds within --timeout, and then says so.
+
+Before each kill, "replication" also sends five orders together, for different items if enough are
+in stock. The store may reject them, but must keep those that it acknowledges.
+
+"overselling" allows a refill when a sale leaves fewer than 5, or less than a fifth of the item's
+first stock. If several orders succeed there, and a read shows more than one sale would have left,
+the check continues with the next item.
 
 The JSON output has "passed" (no check failed), "score", and "checks", each with its "name", "rule",
 "result", "detail" and "evidence".
@@ -32,7 +48,7 @@ The JSON output has "passed" (no check failed), "score", and "checks", each with
 Exit codes:
   0  No check failed.
   1  A check failed, or the store did not start.
-  2  The command line or the file is invalid, or another program listens at the URL.`;
+  2  The command line or the file is invalid, or another program has the URL or a service's port.`;
 
 export function define(command: Command): void {
   command

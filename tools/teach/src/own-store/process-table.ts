@@ -11,11 +11,17 @@ export function processesWith(variable: string): number[] {
 
 /** Whether the process has a listening TCP socket. */
 export function isListening(pid: number): boolean {
+  return listeningPorts(pid).length > 0;
+}
+
+export function listeningPorts(pid: number): number[] {
   const descriptors = ifReadable(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
   const open = new Set(descriptors.map((fd) => ifReadable(() => readlinkSync(`/proc/${pid}/fd/${fd}`))));
   return ['tcp', 'tcp6']
     .flatMap((table) => ifReadable(() => readFileSync(`/proc/net/${table}`, 'utf8'))?.match(/^.* 0A .*$/gm) ?? [])
-    .some((listener) => open.has(`socket:[${listener.trim().split(/\s+/)[9]}]`));
+    .map((listener) => listener.trim().split(/\s+/))
+    .filter((columns) => open.has(`socket:[${columns[9]}]`))
+    .map(([, address = '']) => Number.parseInt(address.slice(-4), 16));
 }
 
 /** A process may end at any moment, or belong to another user. */

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sendSignal } from '../grading/send-signal.js';
-import { hasProcessTable, isListening, processesWith } from './process-table.js';
+import { hasProcessTable, listeningPorts, processesWith } from './process-table.js';
 
 const outputCharactersMax = 1500;
 /** A server without SO_REUSEADDR cannot bind its port until the previous process's connections have left TIME_WAIT. */
@@ -13,8 +13,10 @@ const watchdogScript = 'read _; kill -s KILL -- "-$1" $(grep -ls "$2" /proc/[0-9
 
 /** A shell command in its own process group, so that signals also reach the children of a wrapper script. */
 export class Service {
-  /** The end of stdout and stderr. */
+  /** The end of stdout and stderr, including those of earlier runs. */
   output = '';
+  /** The lines in which the latest run has reported that its address is in use. */
+  addressError: string | undefined;
   private readonly id = randomUUID();
   private running: { readonly child: ChildProcess; readonly watchdog: ChildProcess } | undefined;
 
@@ -30,19 +32,45 @@ export class Service {
     return exitCode || signalCode ? `${this.name} ended with ${signalCode ?? `exit code ${exitCode}`}` : undefined;
   }
 
-  /** Resolves when the service listens or has crashed, or after `timeoutMs`. */
+  /** Whether the service has crashed, or has exited and left no process. */
+  get hasEnded(): boolean {
+    if (this.crash !== undefined) return true;
+    return hasProcessTable && this.running?.child.exitCode === 0 && this.processes().length === 0;
+  }
+
+  get ports(): number[] {
+    return this.processes().flatMap(listeningPorts);
+  }
+
+  /** Without a process table, a service is assumed to listen unless it has crashed. */
+  get listens(): boolean {
+    return hasProcessTable ? this.ports.length > 0 : this.crash === undefined;
+  }
+
+  /** Whether the service has reported that its address is in use, and has crashed or does not listen. */
+  get isPortTaken(): boolean {
+    return this.addressError !== undefined && (this.crash !== undefined || !this.listens);
+  }
+
+  /** Like `startOnce`, but retries while the service crashes on a taken port. */
   async start(timeoutMs: number): Promise<void> {
     const retryUntil = performance.now() + portBusyMsMax;
     for (;;) {
-      this.spawn();
-      const waitUntil = performance.now() + (hasProcessTable ? timeoutMs : assumedStartMs);
-      do await sleep(200);
-      while (!this.crash && !this.processes().some(isListening) && performance.now() < waitUntil);
-      if (!this.crash) return;
-      await sleep(1000);
-      if (!/address (already )?in use/i.test(this.output) || performance.now() > retryUntil) return;
+      const isCurrent = await this.startOnce(timeoutMs);
+      if (!isCurrent || !this.crash || !this.isPortTaken || performance.now() > retryUntil) return;
       this.kill();
     }
+  }
+
+  /** Resolves when the service listens or has crashed, or after `timeoutMs`. Returns false if it was killed meanwhile. */
+  async startOnce(timeoutMs: number): Promise<boolean> {
+    this.spawn();
+    const { running } = this;
+    const waitUntil = performance.now() + (hasProcessTable ? timeoutMs : assumedStartMs);
+    do await sleep(200);
+    while (this.running === running && !this.crash && this.ports.length === 0 && performance.now() < waitUntil);
+    if (this.crash) await sleep(1000);
+    return this.running === running;
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -62,10 +90,17 @@ export class Service {
   }
 
   private spawn(): void {
-    this.output = '';
+    if (this.output !== '') this.output = `${this.output.trimEnd()}\n(own-store started it again.)\n`;
+    this.addressError = undefined;
+    let recent = '';
     const env = { ...process.env, OWN_STORE_SERVICE: this.id };
     const child = spawn('sh', ['-c', this.command], { cwd: this.cwd, env, detached: true });
-    const keep = (text: unknown): void => void (this.output = `${this.output}${text}`.slice(-outputCharactersMax));
+    const keep = (text: unknown): void => {
+      // A long stack trace may follow the error, so the end of the output is not enough to find it.
+      recent = `${recent.slice(-outputCharactersMax)}${text}`;
+      this.addressError = recent.match(/^.*address (already )?in use.*$/gim)?.join('\n') ?? this.addressError;
+      this.output = `${this.output}${text}`.slice(-outputCharactersMax);
+    };
     child.on('error', keep);
     for (const pipe of [child.stdout, child.stderr]) pipe.setEncoding('utf8').on('data', keep);
     const watchdog = spawn('sh', ['-c', watchdogScript, 'watchdog', String(child.pid), this.id], {

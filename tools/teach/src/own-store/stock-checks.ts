@@ -2,7 +2,7 @@ import { Failed, NotChecked, type Trial } from './trial.js';
 
 export const restockIntervalMs = 10_000;
 /** Python's servers queue only five connections. */
-const simultaneousOrders = 5;
+export const simultaneousOrders = 5;
 
 export async function errors(trial: Trial): Promise<string> {
   const { name, stock } = await trial.stocked(1);
@@ -22,21 +22,39 @@ export async function errors(trial: Trial): Promise<string> {
   return 'Each invalid request was rejected.';
 }
 
-/** Each order takes more than half of the stock, but never all of it, so no restock can explain a second sale. */
+/** Each order takes more than half of the stock, but never all of it, so only an early refill can explain a second sale. */
 export async function overselling(trial: Trial): Promise<string> {
   let rounds = 0;
+  let undecided = 'No order for half of a stock of 3 or more succeeded.';
   for (const name of trial.file.items) {
-    for (let stock = await trial.stockOf(name); stock >= 3 && rounds < 30; rounds++) {
+    const firstStock = await trial.stockOf(name);
+    for (let stock = firstStock; stock >= 3 && rounds < 30; rounds++) {
       const quantity = Math.floor(stock / 2) + 1;
       const results = await Promise.all(Array.from({ length: simultaneousOrders }, () => trial.buy(name, quantity)));
       const sales = results.filter((result) => result?.kind === 'placed').length;
-      if (sales > 1) throw new Failed(`${sales} orders of ${quantity} succeeded, but ${name} had a stock of ${stock}.`);
-      if (sales === 0) break;
-      stock -= quantity;
+      const left = stock - quantity;
+      if (sales > 1) {
+        const isLow = left < 5 || left < firstStock / 5;
+        if (!isLow || !(await showsMoreThan(trial, name, left)))
+          throw new Failed(`${sales} orders of ${quantity} succeeded, but ${name} had a stock of ${stock}.`);
+        undecided = 'The items were refilled during their first orders. Give them a larger stock.';
+      }
+      if (sales !== 1) break;
+      stock = left;
     }
   }
-  if (rounds === 0) throw new NotChecked('No order for half of a stock of 3 or more succeeded.');
+  if (rounds === 0) throw new NotChecked(undecided);
   return `In ${rounds} rounds, the stock sufficed for one of ${simultaneousOrders} orders, and one succeeded.`;
+}
+
+/** An oversold item may have a negative stock, which is not a valid response. */
+async function showsMoreThan(trial: Trial, name: string, stock: number): Promise<boolean> {
+  try {
+    return (await trial.stockOf(name)) > stock;
+  } catch (error) {
+    if (error instanceof Failed) return false;
+    throw error;
+  }
 }
 
 /** Waits with orders, because reads would also depend on the cache. */

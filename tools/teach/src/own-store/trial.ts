@@ -24,6 +24,10 @@ export interface Order {
 type Result<Method extends keyof ShopperApi> = Promise<Awaited<ReturnType<ShopperApi[Method]>> | undefined>;
 
 const eventsMax = 500;
+/** How long a replica may delay the start of the next, because it may not listen until its peers do. */
+const turnMsMax = 3000;
+/** A replica that listens may still be catching up, electing a leader, or about to give up on its peers. */
+const settleMs = 2000;
 
 /** One check's store: its folder, its processes and the requests to it. */
 export class Trial {
@@ -31,9 +35,9 @@ export class Trial {
   readonly events: string[] = [];
   readonly catalog: Service;
   readonly replicas: readonly Service[];
+  readonly frontend: Service;
   readonly services: readonly Service[];
   api: NonNullable<StoreFile['api']> = 'toys';
-  private readonly frontend: Service;
   private readonly folder = mkdtempSync(join(tmpdir(), 'own-store-'));
   private ordersSent = 0;
 
@@ -51,7 +55,9 @@ export class Trial {
   async open(): Promise<void> {
     const { folder, api, items } = this.file;
     copyFolder(folder, this.folder);
-    for (const services of [[this.catalog], this.replicas, [this.frontend]]) await this.start(...services);
+    await this.start(this.catalog);
+    await this.startReplicas();
+    await this.start(this.frontend);
     await this.until(`${items[0]} could not be read`, async () => {
       for (const candidate of api ? [api] : (['toys', 'stocks'] as const)) {
         this.api = candidate;
@@ -70,10 +76,34 @@ export class Trial {
 
   async start(...services: readonly Service[]): Promise<void> {
     await Promise.all(services.map((service) => service.start(this.timeoutMs)));
-    for (const { name, crash } of services) {
-      if (crash) throw new Failed(`${crash} when it was started.`);
-      this.log(`${name} is started.`);
+    this.expectStarted(services);
+  }
+
+  /** Starts the replicas in turn, or together if one does not survive that, and gives them time to settle. */
+  async startReplicas(): Promise<void> {
+    const { replicas } = this;
+    const starting = new Set<Service>();
+    for (const [at, replica] of replicas.entries()) {
+      // The time until the last replica starts does not count against one that waits for it.
+      const timeoutMs = this.timeoutMs + (replicas.length - 1 - at) * turnMsMax;
+      starting.add(replica);
+      const start = replica.start(timeoutMs).then(() => starting.delete(replica));
+      await Promise.race([start, sleep(turnMsMax, undefined, { ref: false })]);
     }
+    // The cause of a crash is known only when `start` has returned, because the output may arrive after the exit.
+    const hasGivenUp = (replica: Service): boolean =>
+      replica.hasEnded && !replica.isPortTaken && !(replica.crash && starting.has(replica));
+    do {
+      while (starting.size > 0 && !replicas.some(hasGivenUp)) await sleep(200);
+      await sleep(settleMs);
+    } while (starting.size > 0 && !replicas.some(hasGivenUp));
+
+    const ended = replicas.find(hasGivenUp);
+    if (ended === undefined) return this.expectStarted(replicas);
+    this.log(`${ended.name} ended when the replicas were started in turn, so they are started together.`);
+    for (const replica of replicas) replica.kill();
+    await this.start(...replicas);
+    await sleep(settleMs);
   }
 
   kill(service: Service): void {
@@ -134,6 +164,13 @@ export class Trial {
       if (result !== false) return result;
       if (isLast) throw new Failed(`${failure} within ${limitMs / 1000} s.`);
       await sleep(pauseMs);
+    }
+  }
+
+  private expectStarted(services: readonly Service[]): void {
+    for (const { name, crash } of services) {
+      if (crash) throw new Failed(`${crash} when it was started.`);
+      this.log(`${name} is started.`);
     }
   }
 
