@@ -104,6 +104,8 @@ describe('own-store', () => {
     ['no-lookup', 'api', 'order 2 was not found'],
     ['wrong-error', 'errors', 'unknown item was not rejected'],
     ['no-lock', 'overselling', 'had a stock of'],
+    ['no-lock-when-low', 'overselling', 'had a stock of 11'],
+    ['no-lock refill-below-1', 'overselling', 'had a stock of 100'],
     ['no-restock', 'restocking', 'could not be ordered again'],
     ['no-cache', 'cache', 'No repeated read'],
     ['fifo', 'lru-eviction', 'holds 4 items, but evicted'],
@@ -113,6 +115,7 @@ describe('own-store', () => {
     ['quiet-restock', 'restock-invalidation', 'still showed 0'],
     ['no-failover', 'failover', 'Replica 2 was killed'],
     ['no-replication', 'replication', 'was not found'],
+    ['replicates-latest', 'replication', 'was not found'],
     ['no-catch-up', 'catch-up', 'Two orders received the number'],
     ['no-disk', 'restart', 'Two orders received the number'],
     ['ten-orders', 'load', 'valid-responses'],
@@ -120,6 +123,94 @@ describe('own-store', () => {
     expect(await grade(studentStore(bug), '--check', name, '--timeout', '8')).toMatchObject({
       exitCode: 1,
       others: [{ name, result: 'failed', detail: expect.stringContaining(detail) }],
+    });
+  });
+
+  it.each([
+    ['needs-previous', 'restart'],
+    ['waits-for-last', 'restart'],
+    ['needs-all', 'api'],
+    ['needs-all exits-quietly', 'api'],
+    ['elects-once', 'api'],
+    ['needs-all elects-once', 'api'],
+    ['frontend-numbers', 'restart'],
+    ['rejects-overlaps', 'replication'],
+    ['refill-below-5', 'overselling'],
+    ['refill-below-20', 'overselling'],
+    ['small-stock refill-below-3', 'overselling'],
+  ])('passes a correct store with %s in the check %s', async (options, name) => {
+    const { checks } = await grade(studentStore(options), '--check', name, '--timeout', '8');
+
+    expect(checks).toMatchObject([{ result: 'passed', detail: expect.not.stringContaining('frontend was restarted') }]);
+  });
+
+  it('leaves enough stock for replication if one item has a small stock and no restock', async () => {
+    const store = { ...studentStore('stocks one-item small-stock'), items: ['ball'] };
+
+    expect(await grade(store, '--check', 'replication', '--timeout', '8')).toMatchObject({ others: [] });
+  });
+
+  it.each([
+    ['gives-up', 'passed'],
+    ['gives-up no-disk', 'failed'],
+  ])('restarts the frontend of a store with %s, and says so', async (options, result) => {
+    const { checks } = await grade(studentStore(options), '--check', 'restart', '--timeout', '4');
+
+    expect(checks).toMatchObject([{ result, detail: expect.stringContaining('The frontend was restarted too') }]);
+  });
+
+  it('shows the traceback of a service that keeps running, and the output of the others', async () => {
+    const { others } = await grade(studentStore('lookup-raises'), '--check', 'api', '--timeout', '4');
+
+    expect(others[0]?.evidence).toEqual(
+      expect.arrayContaining(["KeyError: 'no order table'", 'The catalog printed:', 'The frontend printed:']),
+    );
+  });
+
+  it.each(['frontend', 'replicas'])('fails a crash of the %s at the start, with its output', async (part) => {
+    const crash = 'echo no module; exit 3';
+    const store = { ...studentStore(), [part]: part === 'replicas' ? [crash, crash, crash] : crash };
+
+    expect((await grade(store, '--check', 'api')).others).toMatchObject([
+      { detail: expect.stringContaining('exit code 3 when'), evidence: expect.arrayContaining(['no module']) },
+    ]);
+  });
+
+  it.each([
+    ['The catalog', 'crashes', 1, ''],
+    ['Replica 3', 'keeps running', 4, ' || sleep 900'],
+  ])('grades nothing if another program has a port: %s %s', async (name, _behaviour, role, suffix) => {
+    const server = createServer((_request, response) => response.end()).listen(ports[role], '127.0.0.1');
+    await once(server, 'listening');
+    const store = studentStore('', (command) => `${command}${suffix}`);
+
+    const result = await run(store, '--json', '--timeout', '4').finally(() => server.close());
+
+    expect(result).toMatchObject({
+      exitCode: 2,
+      stdout: '',
+      stderr: expect.stringContaining(`${name} reported that its address is in use`),
+    });
+  });
+
+  it('retries a service whose port is taken only for a moment', async () => {
+    const failOnce = 'test -e tried || { touch tried; echo Address already in use; exit 1; }';
+    const store = studentStore();
+
+    const report = await grade({ ...store, catalog: `${failOnce}; ${store.catalog}` }, '--check', 'api');
+
+    expect(report).toMatchObject({ exitCode: 0, others: [] });
+  });
+
+  it.each(['', 'waits-for-last'])('fails two replicas on one port, with the options "%s"', async (options) => {
+    // Like Node.js and Go, the wrapper names the port. It keeps running, which spares the test the retries.
+    const report = options === '' ? 'true' : `echo "address already in use 127.0.0.1:${ports[2]}"`;
+    const store = studentStore(options, (command) => `${command} || ${report}; sleep 900`);
+    const replicas = [0, 0, 2].map((replica) => store.replicas[replica]);
+
+    expect(await grade({ ...store, replicas }, '--check', 'api', '--timeout', '4')).toMatchObject({
+      exitCode: 1,
+      others: [{ result: 'failed', detail: expect.stringContaining('its address is in use') }],
     });
   });
 

@@ -12,11 +12,12 @@ from collections import Counter
 from contextlib import nullcontext
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from itertools import count, repeat
 
 ROLE, PORTS, OPTIONS = int(sys.argv[1]), json.loads(f"[{sys.argv[2]}]"), sys.argv[3:]
 FRONTEND, CATALOG, REPLICAS = 0, 1, [2, 3, 4]
 TRADES = "stocks" in OPTIONS
-lock = threading.Lock()
+lock, busy = threading.Lock(), threading.Lock()
 
 
 def call(role, method, *args):
@@ -29,13 +30,19 @@ def call(role, method, *args):
         return None
 
 
+def is_up(role):
+    return call(role, "everything") is not None
+
+
 def error(code):
     return {"error": {"code": code, "message": "<rejected>"}}
 
 
 class Catalog:
     def __init__(self):
-        self.stock = dict.fromkeys(["ball", "drum", "kite", "robot", "train"], 100)
+        self.stock = dict.fromkeys(["ball", "drum", "kite", "robot", "train"], 8 if "small-stock" in OPTIONS else 100)
+        if "one-item" in OPTIONS:
+            self.stock = {"ball": self.stock["ball"]}
         if not TRADES and "no-restock" not in OPTIONS:
             threading.Thread(target=self.restock, daemon=True).start()
 
@@ -53,11 +60,14 @@ class Catalog:
         return {"data": {"name": name, "price": 5, "quantity": self.stock[name]}}
 
     def sell(self, name, quantity):
-        with nullcontext() if "no-lock" in OPTIONS else lock:
+        races = "no-lock" in OPTIONS or ("no-lock-when-low" in OPTIONS and self.stock[name] < 15)
+        with nullcontext() if races else lock:
             if quantity > self.stock.get(name, 0):
                 return False
-            time.sleep(0.01)
+            time.sleep(0.5 if races else 0.01)
             self.stock[name] -= quantity
+            if self.stock[name] < next((int(option[13:]) for option in OPTIONS if "refill-below-" in option), -999):
+                self.stock[name] = 100
         if "quiet-sale" not in OPTIONS:
             call(FRONTEND, "invalidate", name)
         return True
@@ -67,6 +77,8 @@ class Replica:
     def __init__(self):
         self.file, self.orders = f"replica-{ROLE}.jsonl", {}
         self.peers = [peer for peer in REPLICAS if peer != ROLE]
+        self.latest = None
+        self.meet_peers()
         if os.path.exists(self.file) and "no-disk" not in OPTIONS:
             with open(self.file) as lines:
                 self.orders = {order["number"]: order for order in map(json.loads, lines)}
@@ -74,8 +86,28 @@ class Replica:
             for order in call(peer, "everything") or []:
                 self.save(order)
 
+    def meet_peers(self):
+        if "needs-previous" in OPTIONS:
+            if ROLE != REPLICAS[0] and not is_up(ROLE - 1):
+                sys.exit("The previous replica is down.")
+            time.sleep(0.5)
+        while "waits-for-last" in OPTIONS and ROLE != REPLICAS[-1] and not is_up(REPLICAS[-1]):
+            time.sleep(0.1)
+        if "needs-all" in OPTIONS:
+            # The next replica in turn cannot start within these 2.5 s, because this one does not listen yet.
+            with open(f"started-{ROLE}", "w"):
+                time.sleep(2.5)
+            if not all(os.path.exists(f"started-{peer}") for peer in self.peers):
+                sys.exit(0 if "exits-quietly" in OPTIONS else "A peer is missing.")
+
     def everything(self):
         return list(self.orders.values())
+
+    def is_warm(self):
+        return time.monotonic() > listens_at + 1.5
+
+    def hang(self):
+        threading.Event().wait()
 
     def save(self, order):
         with open(self.file, "a") as lines:
@@ -83,16 +115,26 @@ class Replica:
         self.orders[order["number"]] = order
 
     def find(self, number):
+        if "lookup-raises" in OPTIONS:
+            raise KeyError("no order table")
         return {"data": self.orders[number]} if number in self.orders and "no-lookup" not in OPTIONS else error(404)
 
-    def place(self, name, quantity):
+    def place(self, name, quantity, number):
+        if "rejects-overlaps" in OPTIONS:
+            if not busy.acquire(blocking=False):
+                return error(503)
+            time.sleep(0.2)
+            busy.release()
         if ("ten-orders" in OPTIONS and len(self.orders) >= 10) or not call(CATALOG, "sell", name, quantity):
             return error(409)
         with lock:
-            order = {"number": max(self.orders, default=0) + 1, "name": name, "quantity": quantity}
+            order = {"number": number or max(self.orders, default=0) + 1, "name": name, "quantity": quantity}
             self.save(order)
+            self.latest = order
+        time.sleep(0.5 if "replicates-latest" in OPTIONS else 0)
+        with lock:
             for peer in [] if "no-replication" in OPTIONS else self.peers:
-                call(peer, "save", order)
+                call(peer, "save", self.latest if "replicates-latest" in OPTIONS else order)
         return {"data": {"transaction_number" if TRADES else "order_number": order["number"]}}
 
 
@@ -100,6 +142,16 @@ class Frontend:
     def __init__(self):
         self.cache, self.versions, self.reads, self.leader = {}, Counter(), Counter(), REPLICAS[1]
         self.capacity = 0 if "no-cache" in OPTIONS else 99 if "large-cache" in OPTIONS else 4
+        self.numbers = count(1) if "frontend-numbers" in OPTIONS else repeat(None)
+        if "elects-once" in OPTIONS and not all(call(replica, "is_warm") for replica in REPLICAS):
+            sys.exit("No leader was found.")
+        if "gives-up" in OPTIONS:
+            threading.Thread(target=self.watch, daemon=True).start()
+
+    def watch(self):
+        """A replica that is killed ends its pending call."""
+        call(REPLICAS[0], "hang")
+        os._exit(1)
 
     def invalidate(self, name):
         with lock:
@@ -142,7 +194,8 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         order = self.body()
         is_valid = order.get("type") == ("buy" if TRADES else None)
-        self.respond(service.forward("place", order["name"], order["quantity"]) if is_valid else error(400))
+        args = order["name"], order["quantity"], next(service.numbers)
+        self.respond(service.forward("place", *args) if is_valid else error(400))
 
     def do_PUT(self):
         self.respond(getattr(service, self.path[1:])(*self.body()))
@@ -157,4 +210,5 @@ class Handler(BaseHTTPRequestHandler):
 
 
 service = {FRONTEND: Frontend, CATALOG: Catalog}.get(ROLE, Replica)()
+listens_at = time.monotonic()
 ThreadingHTTPServer(("127.0.0.1", PORTS[ROLE]), Handler).serve_forever()
