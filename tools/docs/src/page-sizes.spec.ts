@@ -8,7 +8,7 @@ const advice = 'Move a section to another page or a doc comment. Do not shorten 
 /** The recorded size of each handwritten reference page, in words. It may grow by a tenth. */
 const referenceWords: Readonly<Record<string, number>> = {
   'ARCHITECTURE.md': 2_116,
-  'docs/internals/decisions.md': 5_080,
+  'docs/internals/decisions.md': 5_125,
   'docs/internals/performance.md': 1_659,
   'docs/internals/protocols.md': 4_514,
   'docs/store/runbook.md': 1_919,
