@@ -131,3 +131,12 @@ describe('the logged stack', () => {
     expect([loggedStack('jam'), loggedStack({ stack: 7 })]).toEqual([undefined, undefined]);
   });
 });
+
+describe('the stored stack of an error whose message has gained a line', () => {
+  it('has its own frames, and not those of an appended cause', () => {
+    const stack = 'Error: outer\n    at own (a.js:1:1)\nCaused by: Error: inner\n    at other (b.js:1:1)';
+    const error = Object.assign(new Error('outer\nwhile sending'), { stack });
+
+    expect(storedStack(error)).toBe('Error: outer\nwhile sending\n    at own (a.js:1:1)');
+  });
+});

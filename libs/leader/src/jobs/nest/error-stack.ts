@@ -57,8 +57,12 @@ function framesOf(error: unknown): string[] {
   // Replacing a secret changes the text of the lines, but neither their number nor which of them start like a frame.
   const isHeaderInPlace =
     isFrame(lines[header.length]) && header.every((line, offset) => startsFrame(line) === startsFrame(lines[offset]));
-  // Otherwise the end of the old message is unknown, and only the last block of frames is certain to reach beyond it.
-  let start = isHeaderInPlace ? header.length : lines.findLastIndex(isFrame);
+  // Otherwise the end of the old message is unknown, and only the last block of frames before any appended cause is
+  // certain to reach beyond it.
+  const appended = lines.findIndex((line, offset) => line.startsWith('Caused by') && isFrame(lines[offset - 1]));
+  let start = isHeaderInPlace
+    ? header.length
+    : lines.slice(0, appended === -1 ? undefined : appended).findLastIndex(isFrame);
   if (!isHeaderInPlace) while (startsFrame(lines[start - 1])) start--;
   let end = start;
   while (startsFrame(lines[end])) end++;
