@@ -348,7 +348,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
   it.each([
     [100, 'Rollback to 0.6.0 or an older release needs a backup: the logs have version 100'],
     [6, 'Rollback to 0.6.0 or an older release needs a backup: the logs have version 6'],
-    [5, 'Rollback is possible to each release from 0.6.0 down to 0.2.0. Older releases need a backup'],
+    [5, 'Rollback is possible to each release down to 0.2.0. Older releases need a backup'],
     [3, 'Rollback is possible to 0.1.2, but not to older releases. A rollback discards order costs'],
     [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
     [0, 'Rollback is possible to every earlier release.'],

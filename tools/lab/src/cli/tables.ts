@@ -87,7 +87,7 @@ function rollbackLines(services: StatusReport['services']): readonly string[] {
   const reason = `the logs have version ${version} (docs/upgrading.md)`;
   if (version > logVersionWithCorrections) return [`Rollback to 0.6.0 or an older release needs a backup: ${reason}.`];
   if (version > logVersionOf012)
-    return [`Rollback is possible to each release from 0.6.0 down to 0.2.0. Older releases need a backup: ${reason}.`];
+    return [`Rollback is possible to each release down to 0.2.0. Older releases need a backup: ${reason}.`];
   const releases = version === logVersionMin ? '0.1.2 or 0.1.1' : '0.1.2';
   return [
     `Rollback is possible to ${releases}, but not to older releases. A rollback discards order costs. After the first toys set or toys remove, it needs a backup (docs/upgrading.md).`,
