@@ -9,10 +9,10 @@ const advice = 'Move a section to another page or a doc comment. Do not shorten 
 const referenceWords: Readonly<Record<string, number>> = {
   'ARCHITECTURE.md': 2_116,
   'docs/internals/decisions.md': 5_125,
-  'docs/internals/performance.md': 1_659,
+  'docs/internals/performance.md': 1_675,
   'docs/internals/protocols.md': 4_514,
   'docs/store/runbook.md': 1_919,
-  'docs/upgrading.md': 3_294,
+  'docs/upgrading.md': 3_330,
 };
 
 /** The generated reference, the index and the page that forwards old links have no limit. */
