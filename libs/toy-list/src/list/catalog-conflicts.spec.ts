@@ -151,6 +151,12 @@ describe.each(['', 'red'])('--long-names shorten, for similar names with the opt
     expect(namesOf(titles, names)).toEqual(expected);
   });
 
+  it('tags a new row if another row has the very name of the existing toy, as in an edited export', () => {
+    const rows = ['Title,Option1 Value,Qty,Price', `${untagged},,1,12`, `${b},${option},1,12`];
+
+    expect(read(rows.join(' / '), [untagged], '--long-names shorten')).toBe(`${untagged} 1 1200; ${tagB} 1 1200`);
+  });
+
   it.each([
     ['no row', [untagged]],
     ['one row', [untagged, tagB]],

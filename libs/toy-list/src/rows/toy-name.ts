@@ -93,6 +93,7 @@ export function shortenedNames(
   const short = names.map((name) => shortened(name, ''));
   const counts = new Map<string, number>();
   for (const name of short) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const fullNames = new Set(names.map(({ product, suffix }) => product + suffix));
   const taggedStems = new Set([...existing.keys()].filter((name) => tagPattern.test(name)).map(withoutTag));
   return names.map((name, offset) => {
     const full = name.product + name.suffix;
@@ -100,6 +101,7 @@ export function shortenedNames(
     const tagged = shortened(name, ` #${createHash('sha256').update(full).digest('hex').slice(0, 8)}`);
     if (existing.has(tagged)) return { text: tagged };
     const untagged = short[offset] ?? '';
+    if (fullNames.has(untagged)) return { text: tagged };
     const isShared = counts.get(untagged) !== 1;
     if (existing.has(untagged)) return isShared ? { text: tagged, contested: untagged } : { text: untagged };
     return { text: isShared || taggedStems.has(withoutTag(tagged)) ? tagged : untagged };
