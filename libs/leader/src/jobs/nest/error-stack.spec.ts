@@ -72,6 +72,22 @@ describe('the stored stack', () => {
     expect(storedStack(thrown)).toBe(stack);
   });
 
+  describe.each(['Caused by: E', '\ncaused by: E', 'From previous event:'])('with the line %j', (line) => {
+    const cause = `\n${line}\n    at other (b.js:1:1)`;
+    const appended = { stack: `TypeError: jam${frames}${cause}` };
+    const quoting = `jam\nError: x\n    at https://shop:hunter2@host/main.js:1:1${cause}\nend`;
+
+    it("has the error's own frames while the message keeps its lines", () => {
+      expect(storedStack(errorWith('jam', appended))).toBe(`TypeError: jam${frames}`);
+      expect(storedStack(errorWith(quoting))).toBe(`TypeError: ${quoting}${frames}`);
+    });
+
+    it('has no frames if the old message may or may not have included that line', () => {
+      expect(storedStack(errorWith('jam', { ...appended, message: 'jam\nagain' }))).toBe('TypeError: jam\nagain');
+      expect(storedStack(errorWith(quoting, { message: 'jam' }))).toBe('TypeError: jam');
+    });
+  });
+
   it('has at most 1 KiB, and keeps the frames after a long message', () => {
     const stack = storedStack(errorWith('jam', { message: 'é'.repeat(5000) }));
 
@@ -129,14 +145,5 @@ describe('the logged stack', () => {
     expect(loggedStack(errorWith('jam', { stack, cause }))).toBe(stack + causedBy('a'));
     expect(loggedStack(errorWith('jam', { stack: 7, cause }))).toBe(`TypeError: jam${causedBy('a')}`);
     expect([loggedStack('jam'), loggedStack({ stack: 7 })]).toEqual([undefined, undefined]);
-  });
-});
-
-describe('the stored stack of an error whose message has gained a line', () => {
-  it('has its own frames, and not those of an appended cause', () => {
-    const stack = 'Error: outer\n    at own (a.js:1:1)\nCaused by: Error: inner\n    at other (b.js:1:1)';
-    const error = Object.assign(new Error('outer\nwhile sending'), { stack });
-
-    expect(storedStack(error)).toBe('Error: outer\nwhile sending\n    at own (a.js:1:1)');
   });
 });

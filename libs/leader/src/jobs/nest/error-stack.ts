@@ -6,6 +6,7 @@ const causesMax = 4;
 const frameStart = '    at ';
 /** A line of a message can start like a frame, but a frame also ends with a source position or its substitute. */
 const frameEnd = /(?:(?<![ T]\d\d?):\d+:\d+|:0x[\da-f]+|[ (](?:<anonymous>|native)|\(index \d+)\)?$/;
+const causeStart = /^(?:caused by|from previous event)/i;
 const schedulerFrame = /@quorumkit[\\/]leader[\\/]|node:|<anonymous>\)/;
 
 /**
@@ -57,12 +58,10 @@ function framesOf(error: unknown): string[] {
   // Replacing a secret changes the text of the lines, but neither their number nor which of them start like a frame.
   const isHeaderInPlace =
     isFrame(lines[header.length]) && header.every((line, offset) => startsFrame(line) === startsFrame(lines[offset]));
-  // Otherwise the end of the old message is unknown, and only the last block of frames before any appended cause is
-  // certain to reach beyond it.
-  const appended = lines.findIndex((line, offset) => line.startsWith('Caused by') && isFrame(lines[offset - 1]));
-  let start = isHeaderInPlace
-    ? header.length
-    : lines.slice(0, appended === -1 ? undefined : appended).findLastIndex(isFrame);
+  // Otherwise the end of the old message is unknown, and only the last block of frames is certain to reach beyond it.
+  // After a cause, that block is the error's if the message quoted the cause, but not if the cause was appended.
+  if (!isHeaderInPlace && lines.slice(lines.findIndex(isFrame)).some((line) => causeStart.test(line))) return [];
+  let start = isHeaderInPlace ? header.length : lines.findLastIndex(isFrame);
   if (!isHeaderInPlace) while (startsFrame(lines[start - 1])) start--;
   let end = start;
   while (startsFrame(lines[end])) end++;
