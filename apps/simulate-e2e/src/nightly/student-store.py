@@ -64,7 +64,7 @@ class Catalog:
         with nullcontext() if races else lock:
             if quantity > self.stock.get(name, 0):
                 return False
-            time.sleep(0.5 if races else 0.01)
+            time.sleep(0.5 if races and "long-race" in OPTIONS else 0.01)
             self.stock[name] -= quantity
             if self.stock[name] < next((int(option[13:]) for option in OPTIONS if "refill-below-" in option), -999):
                 self.stock[name] = 100
