@@ -1,3 +1,4 @@
+const { createRequire } = require('node:module');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const { disableUsedStorages } = require('./async-storages.js');
@@ -16,6 +17,8 @@ module.exports = class extends TestEnvironment {
   async setup() {
     await super.setup();
     bindBuiltIns.runInContext(this.getVmContext());
+    // Jest replaces `createRequire` with its own, which cannot load ES modules.
+    this.global[Symbol.for('createRequire of Node.js')] = createRequire;
   }
 
   async teardown() {

@@ -168,7 +168,8 @@ describe('a job whose runs are recorded in the history', () => {
 
     await clock.advance(11_000);
     cron.start();
-    cron.setTime(new CronTime('*/7 * * * * *', 'UTC+2'));
+    // The types of @nestjs/schedule may come from its own copy of `cron`.
+    cron.setTime(new CronTime('*/7 * * * * *', 'UTC+2') as unknown as typeof cron.cronTime);
     await clock.advance(4000);
     registry.deleteCronJob('report');
     await clock.advance(7000);

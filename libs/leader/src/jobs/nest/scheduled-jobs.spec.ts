@@ -4,6 +4,7 @@ import { GroupJobs } from '../group-jobs.js';
 import { SystemClock } from '../../primitives/clock.js';
 import type { LeaderCronOptions } from './leader-cron.decorator.js';
 import { ScheduledJobs } from './scheduled-jobs.js';
+import type { SchedulerRegistry as FoundRegistry } from './scheduler-registry.js';
 import type { JobMethod } from './job-method.js';
 
 const fence = { group: 'jobs', term: 3 };
@@ -38,7 +39,9 @@ function jobsOf(
   };
   const logger = { log: note('log'), warn: note('warn'), error: note('error') };
   const jobs = new GroupJobs(() => undefined, 'jobs', { isLeader: () => true });
-  return new ScheduledJobs({ intervals: [], crons: [method] }, { clock: new SystemClock(), jobs }, registry, logger);
+  // The types of @nestjs/schedule may come from its own copy of `cron`.
+  const found = registry as unknown as FoundRegistry | undefined;
+  return new ScheduledJobs({ intervals: [], crons: [method] }, { clock: new SystemClock(), jobs }, found, logger);
 }
 
 const minutes = (count: number): Promise<void> => jest.advanceTimersByTimeAsync(count * 60_000);
