@@ -2,10 +2,11 @@ import { get as httpGet, type IncomingHttpHeaders, type IncomingMessage } from '
 import { text } from 'node:stream/consumers';
 
 import { afterEach } from '@jest/globals';
-import type { INestApplication, ModuleMetadata } from '@nestjs/common';
+import type { INestApplication, ModuleMetadata, NestApplicationOptions } from '@nestjs/common';
 import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 
 import { CoherentCacheModule } from '../src/module/coherent-cache.module.js';
 import type { OwnDataCacheOptions } from '../src/serving/cache-options.js';
@@ -14,9 +15,10 @@ import { CoherentCache } from '../src/serving/coherent-cache.service.js';
 export const adapters: [string, () => AbstractHttpAdapter][] = [
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
+  ['NodeAdapter', () => new NodeAdapter()],
 ];
 
-interface RouteModule extends ModuleMetadata {
+interface RouteModule extends ModuleMetadata, Pick<NestApplicationOptions, 'instrument'> {
   readonly cache?: OwnDataCacheOptions;
 }
 
@@ -36,13 +38,14 @@ export function routeApplication(
 ): (module: RouteModule, prepare?: (app: INestApplication) => unknown) => Promise<RouteApplication> {
   const running: INestApplication[] = [];
   afterEach(() => Promise.all(running.splice(0).map((app) => app.close())));
-  return async ({ cache, ...module }, prepare) => {
+  return async ({ cache, instrument, ...module }, prepare) => {
     const warnings: string[] = [];
     const warn = (line: string): void => void warnings.push(line);
     const imports = [CoherentCacheModule.forRoot({ metrics: false, ...cache }), ...(module.imports ?? [])];
     const app = await NestFactory.create({ ...module, imports, module: class AppModule {} }, adapter(), {
       logger: { log: () => undefined, warn, error: warn },
       abortOnError: false,
+      ...(instrument && { instrument }),
     });
     running.push(app);
     prepare?.(app);

@@ -47,6 +47,7 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  *
  * - An interceptor before this one, a subclass of this one, a wrapper above `@Cached`, `@Render` or `@Redirect`.
  * - Middleware that replaces a method that sends the body, as `compression` does, or an adapter with its own `reply`.
+ * - An adapter other than Express and Fastify, such as `NodeAdapter`, which has no `ETag` of its own.
  * - On Express, the setting `json replacer`, `json spaces` or `json escape`.
  * - On Fastify, a `preSerialization` or `onSend` hook, a response schema or a custom serializer.
  *
@@ -62,7 +63,8 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - Values that the handler left for a template or other code that receives the result after this interceptor. The cache
  *   inspects the request, `res.locals`, the string keys of nestjs-cls, the store of an `AsyncLocalStorage` that is a
  *   provider, and the properties of request-scoped providers that an interceptor injects. It logs a warning that names
- *   the value. If no response depends on the value, list it in the module's option `ignoreLocals`.
+ *   the value. If no response depends on the value, list it in the module's option `ignoreLocals`. The cache reads
+ *   through proxies, so their traps are called. It ignores a string that differs at each read, such as a span's ID.
  * - Headers that were sent before the handler returned, by the handler itself or after a timeout.
  * - An empty body, if the method is HEAD.
  *

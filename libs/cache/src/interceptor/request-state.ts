@@ -1,10 +1,11 @@
-import { types } from 'node:util';
-
+import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { InspectedApplication } from '../serving/inspected-application.js';
 import { jsonOf, type Exposure } from '../serving/response/representation.js';
 import { fastifyCookiesOf, sessionDataOf } from '../integrations/deferred-cookies.js';
 import { languageContext } from '../integrations/nestjs-i18n.js';
+import { entriesOf, isPlainData, type Entry } from './own-entries.js';
 
+type Locals = Map<string, unknown>;
 type Properties = Readonly<Record<PropertyKey, unknown>>;
 
 /** The properties of a request that are private by convention, or that Node.js changes while the handler runs. */
@@ -18,7 +19,7 @@ export class RequestState {
   private readonly request: object;
   private readonly response: unknown;
   private readonly cookies: ReadonlySet<unknown>;
-  private readonly locals: ReadonlyMap<string, unknown> | undefined;
+  private readonly locals: Locals | undefined;
 
   constructor(
     private readonly application: InspectedApplication,
@@ -39,49 +40,63 @@ export class RequestState {
   }
 
   /** Returns the names of the values that have changed since the snapshot, such as `request.total`. */
-  changedLocals(ignored: readonly string[]): readonly string[] {
+  changedLocals(runtime: Pick<CacheRuntime, 'config' | 'tracerEntries'>): readonly string[] {
     const before = this.locals;
     if (before === undefined) return [];
+    const { config, tracerEntries } = runtime;
     const now = this.currentLocals();
-    const harmless = [languageContext, ...ignored];
+    const harmless = [languageContext, ...config.ignoreLocals];
+    const isOfTracer = (name: string): boolean =>
+      tracerEntries.has(name) && isStringOrAbsent(before.get(name)) && isStringOrAbsent(now.get(name));
     const changed = [...now.keys(), ...before.keys()]
-      .filter((name) => !Object.is(before.get(name), now.get(name)))
+      .filter((name) => !Object.is(before.get(name), now.get(name)) && !isOfTracer(name))
       .filter((name) => !harmless.some((each) => name === each || name.startsWith(`${each}.`)));
-    return [...new Set([...changed, ...(this.beforeInterceptors?.state?.changedLocals(ignored) ?? [])])];
+    if (changed.length > 0) for (const name of this.changedByReading(now)) tracerEntries.add(name);
+    const earlier = this.beforeInterceptors?.state?.changedLocals(runtime) ?? [];
+    return [...new Set([...changed.filter((name) => !isOfTracer(name)), ...earlier])];
   }
 
   private deferredCookies(): readonly unknown[] {
     return [jsonOf(sessionDataOf(this.request)), ...fastifyCookiesOf(this.response)];
   }
 
+  /**
+   * Reads the contexts again, and names the strings that differ although no code of the application has run. A tracer
+   * that instruments the cache's own providers stores the ID of a new span for each read.
+   */
+  private changedByReading(last: Locals): readonly string[] {
+    return [...this.addContexts(new Map())]
+      .filter(([name, value]) => typeof value === 'string' && typeof last.get(name) === 'string')
+      .filter(([name, value]) => value !== last.get(name))
+      .map(([name]) => name);
+  }
+
   /** Returns the properties of the request, of `res.locals`, of the request's contexts and of the plain data in them. */
-  private currentLocals(): ReadonlyMap<string, unknown> {
-    const found = new Map<string, unknown>();
-    const add = (name: string, value: unknown, hasParts: boolean): void => {
-      found.set(name, value);
-      if (hasParts && isPlainData(value))
-        for (const [part, each] of entriesOf(value)) found.set(`${name}.${part}`, each);
-    };
-    for (const [name, value] of Object.entries(this.request))
-      if (!internalProperty.test(name)) add(`request.${name}`, value, this.beforeInterceptors !== undefined);
-    const locals = ['res.locals', (Object(this.response) as Properties)['locals']] as const;
-    for (const [place, context] of [locals, ...this.application.contextsOf(this.request)])
-      for (const [name, value] of entriesOf(context)) add(`${place}.${name}`, value, true);
+  private currentLocals(): Locals {
+    const found: Locals = new Map();
+    for (const [name, value] of Object.entries(this.request)) {
+      if (internalProperty.test(name)) continue;
+      if (this.beforeInterceptors === undefined) found.set(`request.${name}`, value);
+      else addWithParts(found, 'request', [[name, value]]);
+    }
+    addWithParts(found, 'res.locals', entriesOf((Object(this.response) as Properties)['locals']));
+    return this.addContexts(found);
+  }
+
+  private addContexts(found: Locals): Locals {
+    for (const [place, context] of this.application.contextsOf(this.request))
+      addWithParts(found, place, entriesOf(context));
     return found;
   }
 }
 
-/** Returns the entries of a map, or the own properties of an object. Getters and proxies are skipped: they may throw. */
-function entriesOf(holder: unknown): readonly (readonly [name: string, value: unknown])[] {
-  if (typeof holder !== 'object' || holder === null || types.isProxy(holder)) return [];
-  if (holder instanceof Map)
-    return [...holder].filter((entry): entry is [string, unknown] => typeof entry[0] === 'string');
-  return Object.keys(holder).map((name) => [name, Object.getOwnPropertyDescriptor(holder, name)?.value]);
+function addWithParts(found: Locals, place: string, entries: readonly Entry[]): void {
+  for (const [name, value] of entries) {
+    found.set(`${place}.${name}`, value);
+    if (isPlainData(value)) for (const [part, each] of entriesOf(value)) found.set(`${place}.${name}.${part}`, each);
+  }
 }
 
-function isPlainData(value: unknown): value is object {
-  if (types.isProxy(value)) return false;
-  return (
-    Array.isArray(value) || value instanceof Map || (value as object | null | undefined)?.constructor?.name === 'Object'
-  );
+function isStringOrAbsent(value: unknown): boolean {
+  return typeof value === 'string' || value === undefined;
 }

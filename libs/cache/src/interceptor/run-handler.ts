@@ -120,14 +120,14 @@ function reasonNotToShare(
 }
 
 function reasonInState(
-  { advice, config }: CacheRuntime,
+  runtime: CacheRuntime,
   state: RequestState,
   options: CachedOptions,
 ): UnshareableReason | undefined {
   if (state.hasNewCookie()) return 'set-cookie';
-  const locals = state.changedLocals(config.ignoreLocals);
+  const locals = state.changedLocals(runtime);
   if (locals.length === 0) return undefined;
-  advice.changedLocals(options, routeNameOf(options), locals);
+  runtime.advice.changedLocals(options, routeNameOf(options), locals);
   return 'locals';
 }
 

@@ -52,6 +52,11 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, Inspe
   firstHost: string | undefined;
   hasSeveralHosts: boolean;
   readonly callers: Callers;
+  /**
+   * The names of the context entries that change by being read. They are remembered, because a background load can
+   * outlive its trace, and the entry then differs from the snapshot but no longer between two reads.
+   */
+  readonly tracerEntries: Set<string>;
   /** The application's cached routes, once it has started. */
   readonly routes: SurveyedRoute[];
   /** Calls of `mutate` in this process that have not invalidated their keys yet. */
@@ -78,6 +83,7 @@ export function createRuntime(
     firstHost: undefined,
     hasSeveralHosts: false,
     callers: new Callers(),
+    tracerEntries: new Set<string>(),
     routes: [],
     writesInFlight: 0,
     onEpochAhead: () => store.epochAhead.next(),

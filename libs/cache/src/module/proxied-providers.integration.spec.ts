@@ -1,0 +1,147 @@
+import 'reflect-metadata';
+
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { describe, expect, it } from '@jest/globals';
+import { Controller, Get, Inject, Scope, UseInterceptors, type CallHandler, type Provider } from '@nestjs/common';
+import { APP_INTERCEPTOR } from '@nestjs/core';
+import { map } from 'rxjs';
+
+import { observedWithMockCollector } from '../../test/observed.js';
+import { adapters, routeApplication } from '../../test/route-application.js';
+import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
+import { Cached, type CachedOptions } from '../interceptor/cached.decorator.js';
+
+const observed = observedWithMockCollector();
+
+type State = Record<string, unknown>;
+
+interface Shop<S> {
+  /** Provides the token `state`, which both the handler and the outer interceptor inject. */
+  readonly state?: Provider;
+  readonly handler?: (state: S) => unknown;
+  readonly outer?: (body: unknown, state: S) => unknown;
+  readonly options?: CachedOptions;
+  readonly isObserved?: boolean;
+}
+
+const perRequest = (useFactory: () => object): Provider => ({ provide: 'state', scope: Scope.REQUEST, useFactory });
+
+class Privacy {
+  hidesEmail = false;
+}
+
+describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapter) => {
+  const startApplication = routeApplication(adapter);
+
+  async function start<S = State>(shop: Shop<S>) {
+    const { state = { provide: 'state', useValue: {} }, handler, outer = (body) => body, isObserved = true } = shop;
+    let calls = 0;
+    @Controller('toys')
+    class ToysController {
+      constructor(@Inject('state') private readonly state: object) {}
+      @Get(':name') @UseInterceptors(CacheInterceptor) @Cached(shop.options) async find() {
+        const call = ++calls;
+        return (await handler?.(this.state as S)) ?? { call };
+      }
+    }
+    const interceptor: Provider = {
+      provide: APP_INTERCEPTOR,
+      scope: (state as { scope?: Scope }).scope ?? Scope.DEFAULT,
+      inject: ['state'],
+      useFactory: (given: S) => ({
+        intercept: (_context: unknown, next: CallHandler) => next.handle().pipe(map((body) => outer(body, given))),
+      }),
+    };
+    const { module, instrument } = observed();
+    const { get, warnings } = await startApplication({
+      ...(isObserved && instrument && { imports: [module], instrument }),
+      controllers: [ToysController],
+      providers: [state, interceptor],
+    });
+    const body = async (name = 'traced') => JSON.parse((await get(`/toys/${name}`)).body) as unknown;
+    return { body, warnings: () => warnings.filter((line) => line.includes('was not cached')) };
+  }
+
+  describe.each(['traced', 'untraced'])('in a request that is %s', (name) => {
+    it('has hits, and logs no warning', async () => {
+      const { body, warnings } = await start({});
+
+      expect([await body(name), await body(name), warnings()]).toEqual([{ call: 1 }, { call: 1 }, []]);
+    });
+
+    it('never shows a field that the interceptor hides because of a flag in a request-scoped provider', async () => {
+      const { body, warnings } = await start<Privacy>({
+        state: perRequest(() => new Privacy()),
+        handler: (privacy) => ((privacy.hidesEmail = true), { name: 'ann', email: 'ann@example.com' }),
+        outer: (user, { hidesEmail }) => (hidesEmail ? { name: (user as State)['name'] } : user),
+      });
+
+      expect([await body(name), await body(name)]).toEqual([{ name: 'ann' }, { name: 'ann' }]);
+      expect(warnings()).toEqual([expect.stringContaining('because "state.hidesEmail" changed')]);
+    });
+
+    it("notices a change to another entry of the tracer's store", async () => {
+      const { body, warnings } = await start<AsyncLocalStorage<Map<string, State>>>({
+        state: { provide: 'state', useExisting: AsyncLocalStorage },
+        handler: (storage) => void Object.assign(storage.getStore()?.get('paging') ?? {}, { total: '42' }),
+      });
+
+      expect([await body(name), await body(name)]).toEqual([{ call: 1 }, { call: 2 }]);
+      expect(warnings()).toEqual([expect.stringMatching(/because ("\w+.paging.total"(, )?)+ changed/)]);
+    });
+  });
+
+  it('stores a background refresh that outlives its trace', async () => {
+    let delayMs = 0;
+    const { body, warnings } = await start({
+      options: { ttlMs: 1, staleWhileRevalidateMs: 60_000 },
+      handler: () => sleep(delayMs),
+    });
+    await body();
+    delayMs = 2000;
+
+    while (warnings().length === 0 && ((await body()) as State)['call'] === 1) await sleep(50);
+
+    expect(warnings()).toEqual([]);
+  });
+
+  describe('without instrumentation', () => {
+    it.each<[string, () => object, (state: State) => unknown]>([
+      ['a provider', () => new Proxy({}, {}), (state) => (state['flag'] = true)],
+      ['its data', () => ({ data: new Proxy({}, {}) }), ({ data }) => ((data as State)['flag'] = true)],
+    ])("notices a change behind the application's own proxy of %s", async (_what, create, change) => {
+      const { body } = await start({ state: perRequest(create), handler: (s) => void change(s), isObserved: false });
+
+      expect([await body(), await body()]).toEqual([{ call: 1 }, { call: 2 }]);
+    });
+
+    it.each<[string, (count: number) => unknown, number]>([
+      ['ignores a string', String, 1],
+      ['does not ignore a number', Number, 2],
+      ['does not ignore an object', (count) => ({ count }), 2],
+    ])('%s that differs at each read', async (_what, valueOf, call) => {
+      let reads = 0;
+      const getOwnPropertyDescriptor = () => ({ value: valueOf(++reads), enumerable: true, configurable: true });
+      const state = perRequest(() => new Proxy({ span: '' }, { getOwnPropertyDescriptor }));
+      const { body } = await start({ state, isObserved: false });
+
+      expect([await body(), await body()]).toEqual([{ call: 1 }, { call }]);
+    });
+
+    it('calls no getter behind a proxy, and has hits although other proxies throw', async () => {
+      let getterCalls = 0;
+      const counted = { enumerable: true, get: () => ++getterCalls };
+      const withGetters = (target: object) => new Proxy(Object.defineProperty(target, 'user', counted), {});
+      const { proxy: revoked, revoke } = Proxy.revocable({}, {});
+      revoke();
+      const keyless = new Proxy({}, { ownKeys: () => Reflect.ownKeys(revoked) });
+      const classless = Object.defineProperty({}, 'constructor', counted);
+      const state = perRequest(() => withGetters({ data: withGetters({}), classless, revoked, keyless }));
+      const { body } = await start({ state, isObserved: false });
+
+      expect([await body(), await body(), getterCalls]).toEqual([{ call: 1 }, { call: 1 }, 0]);
+    });
+  });
+});
