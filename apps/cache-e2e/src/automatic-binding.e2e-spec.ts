@@ -13,12 +13,13 @@ import {
   type Type,
 } from '@nestjs/common';
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { createObserveModule } from '@nestjs/observe';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { map } from 'rxjs';
 
 import { Cached, CacheInterceptor, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
+import { adapterOf, platforms } from './test-bed.js';
 
 /**
  * Creates an interceptor that appends its name and call count to the response. The response then shows the order of the
@@ -47,6 +48,9 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
     @Get('explicit') @UseInterceptors(signing('method'), CacheInterceptor) @Cached() explicit() {
       return [`handler ${++calls}`];
     }
+    @Get('open') @UseInterceptors(signing('method')) @Cached({ public: true }) open() {
+      return [`handler ${++calls}`];
+    }
     @Get('unmarked') unmarked() {
       return isCalledThroughInterceptors();
     }
@@ -69,15 +73,19 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
   });
   afterAll(() => server?.dispose());
 
-  describe.each(['express', 'fastify'])('on %s', (platform) => {
-    async function start(metadata: ModuleMetadata): Promise<(path: string) => Promise<unknown>> {
+  describe.each(platforms)('on %s', (platform) => {
+    async function start(
+      metadata: ModuleMetadata,
+      early?: (app: INestApplication) => unknown,
+    ): Promise<(path: string) => Promise<unknown>> {
       const database = followPostgres(server.url, { tables: 'all', install: true });
       @Module({ imports: [CoherentCacheModule.forRoot({ database, metrics: false })], ...metadata })
       class Root {}
-      const app = await (platform === 'fastify'
-        ? NestFactory.create(Root, new FastifyAdapter(), { logger: false })
-        : NestFactory.create(Root, { logger: false }));
+      // Only ObserveModule sends telemetry, and no application here imports it.
+      const instrumented = early && { instrument: createObserveModule().ObserveInstrument };
+      const app = await NestFactory.create(Root, adapterOf(platform), { logger: false, ...instrumented });
       apps.push(app);
+      early?.(app);
       await app.listen(0, '127.0.0.1');
       const url = await app.getUrl();
       return async (path) => (await fetch(`${url}/${path}`)).json();
@@ -105,6 +113,20 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       const get = await start({ controllers: [shopController()] });
 
       expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
+    });
+
+    it.each<[string, string, string[], unknown]>([
+      ['a route', 'inner', [], ['method 1']],
+      ["a route with its controller's interceptor", 'inner', ['class'], ['method 1', 'class 1']],
+      ['a public route', 'open', [], ['handler 2', 'method 2']],
+      ["a public route with its controller's interceptor", 'open', ['class'], ['handler 2', 'method 2', 'class 2']],
+    ])('caches %s whose method was called through a proxy before listen()', async (_, path, names, expected) => {
+      const Shop = shopController({ interceptors: names.map(signing) });
+      const get = await start({ controllers: [Shop] }, (app) => app.get<Record<string, () => unknown>>(Shop)[path]?.());
+
+      await get(path);
+
+      expect(await get(path)).toEqual(expected);
     });
 
     it('keeps the position of a CacheInterceptor that a handler lists explicitly in @UseInterceptors', async () => {

@@ -10,10 +10,13 @@ import {
   type ExecutionContext,
   type INestApplication,
   type LoggerService,
+  type NestApplicationOptions,
   type Provider,
 } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
+import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import pg, { type Client, type Pool, type PoolConfig } from 'pg';
 import { Registry } from 'prom-client';
 
@@ -27,6 +30,14 @@ export interface Build {
   readonly CoherentCacheModule: typeof CoherentCacheModule;
   readonly followPostgres: typeof followPostgres;
   readonly installSql: typeof installSql;
+}
+
+export const platforms = ['express', 'fastify', 'node'] as const;
+export type Platform = (typeof platforms)[number];
+
+export function adapterOf(platform: Platform): AbstractHttpAdapter {
+  if (platform === 'fastify') return new FastifyAdapter({ forceCloseConnections: true });
+  return platform === 'express' ? new ExpressAdapter() : new NodeAdapter();
 }
 
 export interface Server {
@@ -46,7 +57,7 @@ export interface Request {
   row?: unknown;
 }
 
-/** The members that the responses of Express and Fastify have in common. */
+/** The members that the responses of all platforms have in common. */
 export interface Response {
   status(code: number): unknown;
   header(name: string, value: string): unknown;
@@ -55,7 +66,8 @@ export interface Response {
 export interface Setup extends Partial<FollowPostgresOptions> {
   readonly routes?: Readonly<Record<string, Route | Route['handler']>>;
   readonly url?: string;
-  readonly platform?: 'express' | 'fastify';
+  readonly platform?: Platform;
+  readonly instrument?: NestApplicationOptions['instrument'];
   readonly guard?: (request: Request) => Promise<unknown>;
   readonly providers?: Provider[];
   readonly prepare?: (app: INestApplication) => void;
@@ -171,7 +183,8 @@ export class TestBed {
   }
 
   async start(setup: Setup = {}): Promise<Instance> {
-    const { routes = {}, url = this.url, platform = 'express', guard, prepare, providers = [], ...follow } = setup;
+    const { routes = {}, url = this.url, platform = 'express', guard, prepare, providers = [], ...rest } = setup;
+    const { instrument, ...follow } = rest;
     const { CoherentCache, CoherentCacheModule, followPostgres } = this.build;
     const metrics = new Registry();
     const database = followPostgres(url, { tables: 'all', install: true, ...follow });
@@ -185,10 +198,9 @@ export class TestBed {
     const options = {
       logger: { log: note, warn: note, error: note } satisfies LoggerService,
       forceCloseConnections: true,
+      ...(instrument && { instrument }),
     };
-    const app = await (platform === 'express'
-      ? NestFactory.create(AppModule, options)
-      : NestFactory.create(AppModule, new FastifyAdapter({ forceCloseConnections: true }), options));
+    const app = await NestFactory.create(AppModule, adapterOf(platform), options);
     const canActivate = async (context: ExecutionContext): Promise<boolean> => {
       await guard?.(context.switchToHttp().getRequest());
       return true;
@@ -206,7 +218,7 @@ export class TestBed {
   }
 
   async close(): Promise<void> {
-    for (const close of this.closers) await close();
+    for (const close of this.closers.splice(0)) await close();
   }
 
   private controllerOf(routes: NonNullable<Setup['routes']>): new () => object {

@@ -6,6 +6,7 @@ import { bound } from '../fast-path/route-guards.js';
 import { ownInterceptorsOf, RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
 import { AutomaticInterceptor, innermostInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
+import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { isWrapped } from '../interceptor/route-identity.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 
@@ -31,7 +32,7 @@ export class AutomaticBinding {
     interceptor.onlyRoutes = new Set(routes.map(({ options }) => options));
     for (const route of routes) {
       route.host?.addInjectable({ provide: AutomaticInterceptor, useValue: interceptor }, 'interceptor');
-      prependInterceptor(route);
+      for (const handler of handlersOf(route)) prependInterceptor(route.controller, handler);
       const others = ownInterceptorsOf(route);
       if (others.length === 0 || isWrapped(route)) continue;
       if (route.options.public === true) this.lookUpAfter(others, route);
@@ -46,17 +47,30 @@ export class AutomaticBinding {
    * Lets the route's interceptors run on hits, because all users share its entry, and an interceptor may hide fields
    * from some of them. The cache also stays first, so that it notices their calls of `dependsOn`.
    */
-  private lookUpAfter(interceptors: readonly string[], { name, options, controller, handler }: CachedRoute): void {
+  private lookUpAfter(interceptors: readonly string[], route: CachedRoute): void {
+    const { name, options, controller } = route;
     const { routesBehindInterceptors, advice } = this.cache.runtime;
-    const others = bound(INTERCEPTORS_METADATA, handler).filter((step) => step !== innermostInterceptor);
-    Reflect.defineMetadata(INTERCEPTORS_METADATA, [...others, innermostInterceptor], handler);
+    for (const handler of handlersOf(route)) {
+      const others = bound(INTERCEPTORS_METADATA, handler).filter((step) => step !== innermostInterceptor);
+      Reflect.defineMetadata(INTERCEPTORS_METADATA, [...others, innermostInterceptor], handler);
+    }
     routesBehindInterceptors.set(options, [...(routesBehindInterceptors.get(options) ?? []), controller]);
     advice.interceptorsRunOnHits(options, name, interceptors);
   }
 }
 
+/**
+ * Returns the functions from which Nest may read the route's metadata. It takes the method from the instance, whose
+ * proxy may return a wrapper with a copy of the metadata from the time at which the method was first read.
+ */
+function handlersOf({ host, controller, handler, methodName, options }: CachedRoute): ReadonlySet<object> {
+  const used: unknown = Reflect.get(Object(host?.controllers.get(controller as never)?.instance) as object, methodName);
+  const isCopy = typeof used === 'function' && Reflect.getMetadata(cachedMetadata, used) === options;
+  return new Set(isCopy ? [handler, used] : [handler]);
+}
+
 /** Makes the cache the route's first interceptor. Nest runs a controller's interceptors before its handlers' own. */
-function prependInterceptor({ controller, handler }: CachedRoute): void {
+function prependInterceptor(controller: object, handler: object): void {
   const target = bound(INTERCEPTORS_METADATA, controller).length > 0 ? controller : handler;
   const others = bound(INTERCEPTORS_METADATA, target).filter((step) => step !== AutomaticInterceptor);
   Reflect.defineMetadata(INTERCEPTORS_METADATA, [AutomaticInterceptor, ...others], target);

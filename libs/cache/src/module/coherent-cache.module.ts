@@ -106,11 +106,11 @@ export class CoherentCacheModule implements NestModule {
           inject: [OPTIONS, ModulesContainer, ModuleRef, INSPECTED_APPLICATION],
           useFactory: assembleRuntime,
         },
-        { provide: LIFECYCLE, inject: [RUNTIME], useFactory: ({ lifecycle }: CacheRuntime) => lifecycle ?? null },
+        { provide: LIFECYCLE, inject: [RUNTIME], useFactory: ({ runtime }: Assembled) => runtime.lifecycle ?? null },
         {
           provide: CoherentCache,
           inject: [RUNTIME],
-          useFactory: (runtime: CacheRuntime) => new CoherentCache(runtime),
+          useFactory: ({ runtime }: Assembled) => new CoherentCache(runtime),
         },
         { provide: LeaseRenewer, inject: [CoherentCache], useFactory: createLeaseRenewer },
         {
@@ -126,16 +126,21 @@ export class CoherentCacheModule implements NestModule {
   }
 }
 
+/** The runtime's identity stands for the cache, so it is not a provider itself, which Nest may replace with a proxy. */
+interface Assembled {
+  readonly runtime: CacheRuntime;
+}
+
 function assembleRuntime(
   given: GivenOptions,
   container: ModulesContainer,
   moduleRef: ModuleRef,
   application: InspectedApplication,
-): CacheRuntime {
+): Assembled {
   const config = parseCacheOptions(given);
   rejectSecondCache(container, config);
   const store = createStore(config, leaseholderScheduler);
-  return createRuntime(store, chooseMode(store, moduleRef), application);
+  return { runtime: createRuntime(store, chooseMode(store, moduleRef), application) };
 }
 
 /** Creates the lease renewer if another service owns the data. Otherwise, no owner exists to grant a lease. */
