@@ -25,6 +25,9 @@ const closeTimeoutMs = 1000;
  */
 const asText = { getTypeParser: () => (text: string) => text };
 
+/** Makes a call of `connect` on the pool, or of `query` on a client. */
+export type CallObserver = <T>(self: object, call: () => Promise<T>) => Promise<T>;
+
 /** The cache's own PostgreSQL pool: one connection for polls, and a second while maintenance overlaps a poll. */
 export class Connection {
   readonly server: string;
@@ -39,7 +42,10 @@ export class Connection {
   /** The clients that `abandon` has half closed, each with the time at which its statement was sent. */
   private readonly abandoned = new Map<PoolClient, number>();
 
-  constructor(given: string | object) {
+  constructor(
+    given: string | object,
+    private readonly observe: CallObserver = (_self, call) => call(),
+  ) {
     const config: PoolConfig = typeof given === 'string' ? { connectionString: given } : given;
     this.urls = config.connectionString ? urlsForPg(config.connectionString) : [];
     // Copy `ssl`, because `pg` makes `ssl.key` non-enumerable, which would hide it from an ORM that later copies the
@@ -86,10 +92,10 @@ export class Connection {
     let client: PoolClient | undefined;
     let isLate = false;
     const send = async (): Promise<unknown> => {
-      client = await this.connect();
+      const connected = (client = await this.observe(this.pool, () => this.connect()));
       let isReusable = isLate;
       try {
-        const results = isLate ? [] : await client.query(query);
+        const results = isLate ? [] : await this.observe(connected, () => connected.query(query));
         if (!isLate) this.responsive.add(client);
         isReusable = !this.abandoned.has(client);
         return results;

@@ -65,13 +65,19 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     };
     this.tracker = new ReadTracker(state.changes);
     this.routes = new FollowedRoutes(store);
-    this.follower = new LogFollower(settings, listener, { ...scheduler, tick: this.tick });
+    this.follower = new LogFollower(settings, listener, { ...scheduler, tick: this.tick }, (self, call) =>
+      this.driver.observe(self, call),
+    );
     const { feed } = this.follower;
     this.driver = new PgDriver(this.tracker, {
       tick: this.tick,
       followedServer: () => this.server,
       mayWrite: (statement) => feed.catalog.mayWrite(statement),
       afterDdl: () => feed.expireCheck(),
+      afterMissedStatements: () => {
+        feed.expireCheck();
+        listener.changedEverything('gap');
+      },
     });
     this.driver.attach();
     this.removeMetrics = registerPostgresMetrics(store.config, this.follower, this.reports);
@@ -146,10 +152,12 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     };
     const known = hasTtl && route.blocker?.reason === 'mismatch' ? undefined : route.blocker;
     const { tables, ownTables, blocker = known } = dependenciesOf(finished, follower.feed.catalog, this.server);
-    const { own, loaded } = observed;
+    const { own, scope, loaded } = observed;
     if (blocker !== undefined && !isRoute)
       own.outer?.add({ kind: 'entry', tables: [], blockers: [blocker], startedAt, endedAt: this.tick() });
     const readAt = new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick]));
+    if (this.driver.wasInterruptedSince(Math.min(own.workSince, scope.workSince)))
+      return { loaded, readAt, isUncacheable: true, isPaused, storedAs: () => undefined };
     // A response that belongs to its caller is not stored, and says nothing about the hits of other callers.
     if (!isReported || (blocker === undefined && callerHeadersOf(loaded) !== undefined))
       return { loaded, readAt, isUncacheable: blocker !== undefined, isPaused, storedAs: () => undefined };

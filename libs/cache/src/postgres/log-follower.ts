@@ -4,7 +4,7 @@ import type { Cancel, Scheduler } from '../calls/scheduler.js';
 import { Barrier } from './barrier.js';
 import type { Catalog } from './catalog.js';
 import { ChangeFeed, checkEveryMs, type ChangeListener } from './change-feed.js';
-import { Connection } from './connection.js';
+import { Connection, type CallObserver } from './connection.js';
 import type { FollowSettings } from './follow-options.js';
 import { Maintenance, needsInstallation } from './maintenance.js';
 
@@ -30,8 +30,9 @@ export class LogFollower {
     private readonly settings: FollowSettings,
     listener: ChangeListener,
     private readonly clock: Scheduler & { tick(): number },
+    observe: CallObserver,
   ) {
-    this.connection = new Connection(settings.connection);
+    this.connection = new Connection(settings.connection, observe);
     this.feed = new ChangeFeed(this.connection, settings, listener, () => clock.now());
     this.barrier = new Barrier(() => this.poll(), clock);
     this.maintenance = new Maintenance(this.connection);

@@ -1,15 +1,14 @@
 import { Logger } from '@nestjs/common';
 
 import { statementOf, type Statement } from '../sql/statement.js';
+import { MethodPatch, type Call } from './method-patch.js';
 import { findCopiesOfPg, type PgSearch } from './pg-copies.js';
 import type { Read } from './read-scope.js';
 import type { ReadTracker } from './read-tracker.js';
-import { replaceMethod } from './replace-method.js';
 import { identify, identityOf, identitySql, type ServerIdentity } from './server-identity.js';
 import { Transactions } from './transactions.js';
 
 type Method = (this: PgClient, ...parameters: unknown[]) => unknown;
-type Call = (parameters: unknown[]) => unknown;
 
 interface PgClient {
   readonly host: string;
@@ -34,6 +33,8 @@ export interface DriverHost {
   mayWrite(statement: Readonly<Statement>): boolean;
   /** Called when a DDL statement that this process sent may have been committed. */
   afterDdl(): void;
+  /** Called when statements have gone unrecorded for an unknown time. */
+  afterMissedStatements(): void;
 }
 
 /** The cache's own connections. Their statements are not reads of the application. */
@@ -52,7 +53,9 @@ export class PgDriver {
   /** Whether the process may have a copy of `pg` that is not instrumented, and whose statements are not recorded. */
   mayMissStatements = false;
   private readonly transactions: Transactions;
-  private readonly wrapped = new Map<object, () => void>();
+  private readonly patches = new Map<object, MethodPatch>();
+  /** The logical time at which tracking last resumed, after other code had dropped a wrapper. */
+  private resumedAt = -Infinity;
   private search: PgSearch | undefined;
 
   constructor(
@@ -75,10 +78,28 @@ export class PgDriver {
     if (!this.search.isReliable) this.noteUntrackedCopy();
   }
 
+  /** Makes a call on the cache's own pool or client, and resumes tracking if it has not passed through the wrapper. */
+  async observe<T>(self: object, call: () => Promise<T>): Promise<T> {
+    const checks = [...this.patches.values()].map((patch) => patch.observe(self));
+    const result = await call();
+    for (const wasDropped of checks) {
+      if (wasDropped?.() !== true) continue;
+      this.resumedAt = this.host.tick();
+      this.transactions.distrustAll();
+      this.host.afterMissedStatements();
+    }
+    return result;
+  }
+
+  /** Whether a wrapper may have been out of place at some point since this logical time. */
+  wasInterruptedSince(tick: number): boolean {
+    return this.resumedAt > tick || [...this.patches.values()].some(({ isInDoubt }) => isInDoubt);
+  }
+
   detach(): void {
     this.search?.stop();
-    for (const unwrap of this.wrapped.values()) unwrap();
-    this.wrapped.clear();
+    for (const patch of this.patches.values()) patch.remove();
+    this.patches.clear();
   }
 
   private noteUntrackedCopy(): void {
@@ -94,18 +115,12 @@ export class PgDriver {
     name: string,
     around: (self: PgClient, parameters: unknown[], call: Call) => unknown,
   ): void {
-    const methods = prototype as Record<string, Method> | undefined;
-    const original = methods?.[name];
-    if (methods === undefined || this.wrapped.has(methods)) return;
-    if (typeof original !== 'function') return this.noteUntrackedCopy();
-    const isActive = (self: object): boolean => this.wrapped.has(methods) && !ownClients.has(self);
-    const wrapper: Method = function (...parameters) {
-      const call: Call = (given) => original.apply(this, given);
-      return isActive(this) ? around(this, parameters, call) : call(parameters);
-    };
-    const restore = replaceMethod(methods, name, wrapper);
-    if (restore === undefined) return this.noteUntrackedCopy();
-    this.wrapped.set(methods, restore);
+    if (prototype === undefined || this.patches.has(prototype)) return;
+    const patch = new MethodPatch(prototype, name, (self: PgClient, parameters, call) =>
+      ownClients.has(self) ? call(parameters) : around(self, parameters, call),
+    );
+    if (patch.apply()) this.patches.set(prototype, patch);
+    else this.noteUntrackedCopy();
   }
 
   private connect(parameters: unknown[], call: Call): unknown {
@@ -122,6 +137,7 @@ export class PgDriver {
     const { host, transactions } = this;
     const statement = statementOf(typeof text === 'string' ? text : undefined);
     const scope = this.tracker.current;
+    transactions.resynchronize(client);
     const server = identityOf(client);
     // Do not query the server's identity before a SET, which may come from a pool's `connect` listener. The pool does
     // not wait for that listener, and `pg` warns if several queries are queued.

@@ -48,6 +48,8 @@ export class ReadScope {
   readonly transactions = new Set<Transaction>();
   /** The logical end time of the last read that was dropped to stay within `readsMax`, or 0 if none was dropped. */
   forgottenThrough = 0;
+  /** The logical time at which the earliest work began whose result this scope may use. */
+  workSince: number;
   /** The number of pool connections that this request or load has requested and is still waiting for. */
   connectionsAwaited = 0;
   /** Whether the tracked request or load is still in flight. Timers and sockets that it created can outlive it. */
@@ -59,7 +61,9 @@ export class ReadScope {
   constructor(
     readonly since: number,
     readonly outer?: ReadScope,
-  ) {}
+  ) {
+    this.workSince = since;
+  }
 
   get isInWrite(): boolean {
     for (const { writes } of this.transactions) if (writes !== 'none') return true;
@@ -99,6 +103,7 @@ export class ReadScope {
   borrow(lender: ReadScope, workSince = Infinity): void {
     if (lender.isWithin(this)) return;
     const since = Math.min(this.since, workSince);
+    this.workSince = Math.min(this.workSince, since);
     if (lender.forgottenThrough > since) this.forget(lender.forgottenThrough);
     for (const read of lender.reads.keys()) if (read.endedAt > since) this.add(read, 'borrowed');
   }
