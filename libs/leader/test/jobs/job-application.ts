@@ -1,5 +1,5 @@
 import { afterEach, beforeEach } from '@jest/globals';
-import type { DynamicModule, Type } from '@nestjs/common';
+import type { DynamicModule, NestApplicationOptions, Type } from '@nestjs/common';
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
 import type { GroupOptions } from '../../src/group/options/group-options.js';
@@ -60,13 +60,14 @@ interface Setup {
   readonly modules?: readonly DynamicModule[];
   readonly settings?: JobSettings;
   readonly hasScheduleModule?: boolean;
+  readonly instrument?: NestApplicationOptions['instrument'];
   readonly group?: Pick<GroupOptions, 'pauseJobs'> & Partial<Pick<GroupOptions, 'auth'>>;
 }
 
 /** Starts a single-member group, on the same disk each time. Snapshots are frequent, so that a restart loads one. */
 export async function start(
   providers: Type[],
-  { names = ['main'], modules = [], settings = {}, hasScheduleModule = true, group }: Setup = {},
+  { names = ['main'], modules = [], settings = {}, hasScheduleModule = true, group, ...options }: Setup = {},
 ): Promise<void> {
   const groups = names.map((name) => ({
     name,
@@ -84,7 +85,10 @@ export async function start(
     ...(hasScheduleModule ? [ScheduleModule.forRoot()] : []),
     LeaderModule.forRoot({ groups, logger, metrics: false, jobs: settings }),
   ];
-  const module = await Test.createTestingModule({ imports: [...imports, ...modules], providers }).compile();
+  const module = await Test.createTestingModule(
+    { imports: [...imports, ...modules], providers },
+    options as never,
+  ).compile();
   jobs = module.get(LeaderJobs);
   app = await finished(module.init());
   await finished(jobs.list());

@@ -5,16 +5,16 @@ import type { DiscoveryService } from '@nestjs/core';
  * lists it as a provider, and each instance would run the class's jobs. Instances under different tokens, or in a
  * dynamic module that is registered several times, are considered intentional.
  *
- * @param jobsOf - The job names of each newly found instance that has jobs.
+ * @param jobsOf - Returns the job names of an instance, if it is newly found and has jobs.
  */
 export function duplicatedProviders(
   discovery: DiscoveryService,
-  jobsOf: ReadonlyMap<object, readonly string[]>,
+  jobsOf: (instance: object) => readonly string[] | undefined,
 ): readonly string[] {
   const provided = discovery.getProviders().filter(({ token, metatype }) => token === metatype);
   const problems = new Set<string>();
   for (const { instance, metatype } of provided) {
-    const jobs = jobsOf.get(instance as object);
+    const jobs = jobsOf(instance as object);
     if (jobs === undefined) continue;
     const modules = new Set(provided.filter((other) => other.metatype === metatype).map(({ host }) => host?.metatype));
     if (modules.size === 1) continue;

@@ -26,6 +26,22 @@ export function declarationOf(provider: object, scanner: MetadataScanner): Decla
   });
 }
 
+/**
+ * Maps each provider to the first one in the list that is the same instance, or a proxy of the same instance. A proxy
+ * hides its target, so this function defines a property through it, and deletes that before it returns. A provider that
+ * rejects the property, such as a frozen one, maps to itself.
+ */
+export function firstOfEachInstance(providers: readonly object[]): ReadonlyMap<object, object> {
+  const mark = Symbol('first provider');
+  const firstOf = (provider: object): object | undefined => {
+    if (!Object.hasOwn(provider, mark)) Reflect.defineProperty(provider, mark, { value: provider, configurable: true });
+    return Object.getOwnPropertyDescriptor(provider, mark)?.value as object | undefined;
+  };
+  const found = new Map(providers.map((provider) => [provider, unlessItThrows(() => firstOf(provider)) ?? provider]));
+  for (const provider of providers) unlessItThrows(() => Reflect.deleteProperty(provider, mark));
+  return found;
+}
+
 export function hasMethods(provider: unknown, names: readonly string[]): boolean {
   return names.every((name) => typeof dataPropertyOf(provider, name) === 'function');
 }

@@ -147,7 +147,7 @@ export class LeaderGroups
   }
 
   onModuleInit(): void {
-    requireNestInternals(this.discovery, this);
+    requireNestInternals(this.discovery, LeaderGroups);
     const { httpAdapter } = this.adapterHost;
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     if (httpAdapter) this.memberStreams.openAt(httpAdapter.getHttpServer() as unknown);

@@ -18,7 +18,8 @@ import type { JobsOfGroup } from '../../jobs/nest/scheduled-method.js';
 import { type Found, marksOf } from '../decorators/method-marks.js';
 import { type JobEndedMethod, onJobEndedMetadata } from '../../jobs/nest/on-job-ended.decorator.js';
 import { duplicatedProviders } from './duplicated-providers.js';
-import { type Declaration, declarationOf } from './foreign-providers.js';
+import { type Declaration, declarationOf, firstOfEachInstance } from './foreign-providers.js';
+import { isInstrumented } from './nest-internals.js';
 import { logUserMetadata } from '../tokens.js';
 import { leaderOnlyMetadata } from '../decorators/leader-only.guard.js';
 import { forwardToLeaderMetadata } from '../http/forward-to-leader.decorator.js';
@@ -80,7 +81,10 @@ export class UserCode {
     settings: JobSettings = {},
   ) {
     this.jobs = new DeclaredJobs(settings);
-    for (const wrapper of [...discovery.getProviders(), ...discovery.getControllers()]) {
+    const wrappers = [...discovery.getProviders(), ...discovery.getControllers()];
+    const instances = wrappers.filter(({ isAlias }) => !isAlias).map(({ instance }): unknown => instance);
+    const firstOf = isInstrumented(discovery) ? proxiesOfWorkers(instances, known, scanner) : new Map<object, object>();
+    for (const wrapper of wrappers) {
       const instance = wrapper.instance as Record<string, unknown> | null | undefined;
       // The same instance can be provided under several tokens.
       if (instance === null || typeof instance !== 'object' || wrapper.isAlias || known.has(instance)) continue;
@@ -89,11 +93,13 @@ export class UserCode {
       if (isStatic && !wrapper.getInstanceByContextId(STATIC_CONTEXT).isResolved) continue;
       known.add(instance);
       const declaration = declarationOf(instance, scanner);
-      if (declaration === undefined) continue;
+      if (declaration === undefined || (firstOf.get(instance) ?? instance) !== instance) continue;
       if (isStatic) this.collect(instance, declaration);
       else this.warnOfRequestScope(instance, declaration);
     }
-    this.problems.push(...duplicatedProviders(discovery, this.jobs.byProvider));
+    this.problems.push(
+      ...duplicatedProviders(discovery, (each) => this.jobs.byProvider.get(firstOf.get(each) ?? each)),
+    );
     this.warnings.push(...this.jobs.warnings);
   }
 
@@ -248,6 +254,27 @@ export class UserCode {
           );
     }
   }
+}
+
+/**
+ * Nest's `instrument` option can create one proxy for each token of an instance. This function maps each provider that
+ * has a hook, a job or a state machine to the one proxy that stands for its instance, preferably a `known` one.
+ */
+function proxiesOfWorkers(
+  instances: readonly unknown[],
+  known: WeakSet<object>,
+  scanner: MetadataScanner,
+): ReadonlyMap<object, object> {
+  const workers = instances.filter((instance): instance is object => {
+    const declaration = typeof instance === 'object' && instance !== null && declarationOf(instance, scanner);
+    if (!declaration) return false;
+    const isMarked = (name: string): boolean =>
+      calledWithoutRequest.some(([metadata]) => marksOf(metadata, instance, name).length > 0);
+    return (
+      Reflect.hasMetadata(stateMachineMetadata, declaration.type) || [...declaration.methods.keys()].some(isMarked)
+    );
+  });
+  return firstOfEachInstance([...workers.filter((each) => known.has(each)), ...workers]);
 }
 
 function ofGroup<T>(found: readonly Found<T>[], name: string, isOnly: boolean): readonly Found<T>[] {

@@ -39,7 +39,10 @@ export class ApplicationLeaderErrorFilter extends LeaderErrorFilter {
   }
 
   override catch(error: LeaderError, host: ArgumentsHost): unknown {
-    const own = this.application.getGlobalFilters().findLast((filter) => filter !== this && catches(filter, error));
+    // The list may contain a proxy of this filter instead of `this`.
+    const own = this.application
+      .getGlobalFilters()
+      .findLast((filter) => !(filter instanceof ApplicationLeaderErrorFilter) && catches(filter, error));
     return own === undefined ? super.catch(error, host) : own.catch(error, host);
   }
 }
