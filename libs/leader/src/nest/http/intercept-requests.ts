@@ -14,8 +14,8 @@ export interface RequestActions {
 /** Intercepts a request. It must call either `pass` or `take`, synchronously or later. */
 export type RequestInterceptor = (request: NodeRequest, response: ServerResponse, actions: RequestActions) => void;
 
-interface ExpressLike {
-  handle?(request: NodeRequest, response: ServerResponse, next?: unknown): void;
+interface Router {
+  handle?(request: NodeRequest, response: ServerResponse, ...rest: unknown[]): unknown;
 }
 
 type FastifyHook = (
@@ -31,21 +31,31 @@ export interface FastifyLike {
 /**
  * Passes every request to `inFront` before the application's middleware, hooks, parsers and guards run. This applies to
  * every server that uses the adapter's instance, including servers that Nest did not create.
+ *
+ * @returns False if the adapter offers no place for that. Every request then takes Nest's normal routing.
  */
-export function interceptRequests(adapter: AbstractHttpAdapter, inFront: RequestInterceptor): void {
-  if (adapter.getType() === 'express') interceptExpress(adapter.getInstance<ExpressLike>(), inFront);
-  if (adapter.getType() === 'fastify') interceptFastify(adapter.getInstance<FastifyLike>(), inFront);
+export function interceptRequests(adapter: AbstractHttpAdapter, inFront: RequestInterceptor): boolean {
+  const instance = adapter.getInstance<unknown>();
+  if (adapter.getType() === 'fastify') {
+    interceptFastify(instance as FastifyLike, inFront);
+    return true;
+  }
+  // An instance that is a function is a listener for the requests of Node.js.
+  const isListener = adapter.getType() === 'express' || typeof instance === 'function';
+  return isListener && interceptRouter(instance as Router, inFront);
 }
 
-/**
- * Wraps the private `handle` method, which an Express application calls for each request. If that method does not
- * exist, nothing is intercepted, and every request takes Nest's normal routing.
- */
-function interceptExpress(express: ExpressLike, inFront: RequestInterceptor): void {
-  const { handle } = express;
-  if (typeof handle !== 'function') return;
-  express.handle = (request, response, next) =>
-    inFront(request, response, { pass: () => handle.call(express, request, response, next), take: () => undefined });
+/** Wraps the private `handle` method, to which an Express application and a `NodeRouter` pass each request. */
+function interceptRouter(router: Router, inFront: RequestInterceptor): boolean {
+  const { handle } = router;
+  if (typeof handle !== 'function') return false;
+  router.handle = (request, response, ...rest) => {
+    let result: unknown;
+    const pass = (): void => void (result = handle.call(router, request, response, ...rest));
+    inFront(request, response, { pass, take: () => undefined });
+    return result;
+  };
+  return true;
 }
 
 function interceptFastify(fastify: FastifyLike, inFront: RequestInterceptor): void {

@@ -13,11 +13,13 @@ import {
   Module,
   Post,
   type Provider,
+  type Type,
   UnauthorizedException,
 } from '@nestjs/common';
 import { APP_FILTER, APP_GUARD, APP_INTERCEPTOR, APP_PIPE, NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import { map } from 'rxjs';
 import type { Election } from '../../group/election/election.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
@@ -25,6 +27,8 @@ import type { GroupSettings } from '../../group/options/group-settings.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderModule } from '../leader.module.js';
 import { electionToken } from '../tokens.js';
+import { ForwardToLeader } from './forward-to-leader.decorator.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { until } from '../../../test/until.js';
 import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
@@ -39,13 +43,22 @@ afterEach(async () => {
 /** The global middleware, hooks and providers of an application. */
 interface Bound {
   readonly providers?: readonly Provider[];
+  readonly controllers?: readonly Type[];
   readonly bind?: (app: INestApplication, kind: AdapterKind) => void;
   readonly bodyParser?: false;
 }
-type AdapterKind = 'Express' | 'Fastify';
+type AdapterKind = keyof typeof adapters;
+
+const kinds = ['Express', 'Fastify', 'NodeAdapter'] as const;
+const adapters = {
+  Express: () => new ExpressAdapter(),
+  Fastify: () => new FastifyAdapter({ forceCloseConnections: true }),
+  NodeAdapter: () => new NodeAdapter(),
+  unknown: () => Object.assign(new FastifyAdapter({ forceCloseConnections: true }), { getType: () => 'unknown' }),
+};
 
 interface Framework {
-  /** Registers a middleware. Only Express has this method. */
+  /** Registers a middleware. Fastify lacks this method. */
   use(handler: unknown): void;
   /** Registers a request hook. Only Fastify has this method. */
   addHook(
@@ -65,18 +78,17 @@ class EchoController {
 async function start(
   kind: AdapterKind,
   groups: readonly GroupSettings[],
-  { providers = [], bind, bodyParser }: Bound = {},
+  { providers = [], controllers = [], bind, bodyParser }: Bound = {},
   logger: LoggerService = { log: nothing, warn: nothing, error: nothing },
 ): Promise<INestApplication> {
   @Module({
     imports: [LeaderModule.forRoot({ metrics: false, logger, groups })],
-    controllers: [EchoController],
+    controllers: [EchoController, ...controllers],
     providers: [...providers],
   })
   class AppModule {}
-  const adapter = kind === 'Express' ? new ExpressAdapter() : new FastifyAdapter({ forceCloseConnections: true });
   const options = { logger: false, forceCloseConnections: true, ...(bodyParser === false && { bodyParser }) } as const;
-  const app = await NestFactory.create(AppModule, adapter, options);
+  const app = await NestFactory.create(AppModule, adapters[kind](), options);
   apps.push(app);
   bind?.(app, kind);
   const [{ members, nodeId }] = groups as [GroupSettings];
@@ -129,7 +141,7 @@ const everything: readonly (readonly [string, Bound])[] = [
       bodyParser: false,
       bind: (app, kind) => {
         const { useBodyParser } = app as unknown as { useBodyParser(...options: unknown[]): void };
-        if (kind === 'Express') useBodyParser.call(app, 'raw', { type: '*/*', limit: 10 });
+        if (kind !== 'Fastify') useBodyParser.call(app, 'raw', { type: '*/*', limit: 10 });
         else useBodyParser.call(app, /./, { bodyLimit: 10 });
       },
     },
@@ -139,7 +151,7 @@ const everything: readonly (readonly [string, Bound])[] = [
     {
       bind: (app, kind) => {
         const framework = app.getHttpAdapter().getInstance() as Framework;
-        if (kind === 'Express') framework.use(reject);
+        if (kind !== 'Fastify') framework.use(reject);
         else framework.addHook('onRequest', (_, reply) => reply.status(403).send('no token'));
       },
     },
@@ -163,7 +175,7 @@ async function sendRequest(
   return [response.status, text.startsWith('{') ? JSON.parse(text) : text];
 }
 
-describe.each(['Express', 'Fastify'] as const)('an authenticated request from another member, on %s,', (kind) => {
+describe.each(kinds)('an authenticated request from another member, on %s,', (kind) => {
   it.each(everything)("bypasses the application's global request handling: %s", async (_, bound) => {
     const [group] = (await groupOf(1, sharedSecret(secret))) as [GroupSettings];
     await start(kind, [group], bound);
@@ -210,7 +222,7 @@ describe('a group of three in applications with global guards, interceptors, pip
     const groups = await groupOf(3, auth);
 
     const members = await Promise.all(
-      groups.map((group, position) => start(position === 0 ? 'Express' : 'Fastify', [group], all)),
+      groups.map((group, position) => start(kinds[position] as AdapterKind, [group], all)),
     );
 
     const leader = await until('a serving leader', () => members.find((app) => electionOf(app).state().serving));
@@ -219,7 +231,7 @@ describe('a group of three in applications with global guards, interceptors, pip
   });
 });
 
-describe.each(['Express', 'Fastify'] as const)("a request that fails the group's authentication, on %s,", (kind) => {
+describe.each(kinds)("a request that fails the group's authentication, on %s,", (kind) => {
   it("is handled by the application's own guards and middleware, with its body intact", async () => {
     const [group] = (await groupOf(1, signing)) as [GroupSettings];
     const seen: unknown[] = [];
@@ -277,7 +289,7 @@ describe.each(['Express', 'Fastify'] as const)("a request that fails the group's
   });
 });
 
-it.each(['Express', 'Fastify'] as const)(
+it.each(kinds)(
   "the application's CORS settings also apply to a /leader/status request that is authenticated with the group's secret, on %s",
   async (kind) => {
     const [group] = (await groupOf(1, sharedSecret(secret))) as [GroupSettings];
@@ -293,6 +305,34 @@ it.each(['Express', 'Fastify'] as const)(
     ]);
   },
 );
+
+describe('the warning that calls between members pass the global guards', () => {
+  const onServer = (group: GroupSettings) => ({ ...group, dataDir: undefined, engine: memoryEngine() }) as never;
+
+  @Controller()
+  @ForwardToLeader('g')
+  class Forwarded {
+    @Post('forwarded')
+    post(): void {}
+  }
+
+  it.each<[number, AdapterKind, string, number, ((group: GroupSettings) => GroupSettings)?, Type[]?]>([
+    [1, 'unknown', 'embedded Raft', 3],
+    [1, 'unknown', 'a server and a forwarded route', 2, onServer, [Forwarded]],
+    [0, 'unknown', 'a server', 2, onServer],
+    [0, 'unknown', 'a single member', 1],
+    ...kinds.map((kind): [number, AdapterKind, string, number] => [0, kind, 'embedded Raft', 3]),
+  ])('is logged %d times on the adapter %s, for two groups with %s', async (count, kind, _, size, ...rest) => {
+    const [change = (group: GroupSettings) => group, controllers = []] = rest;
+    const [first] = (await groupOf(size, sharedSecret(secret))) as [GroupSettings];
+    const groups = [first, { ...first, name: 'second', dataDir: `${first.dataDir}-second` }].map(change);
+    const warnings: string[] = [];
+
+    await start(kind, groups, { controllers }, { log: nothing, error: nothing, warn: (line) => warnings.push(line) });
+
+    expect(warnings.filter((line) => line.includes('global middleware and guards'))).toHaveLength(count);
+  });
+});
 
 it('each group of a process authenticates its members with its own secret', async () => {
   const first = await groupOf(2, sharedSecret(secret), 'first');
@@ -310,22 +350,19 @@ it('each group of a process authenticates its members with its own secret', asyn
 });
 
 describe("a group with authentication between its members turned off (auth: 'none')", () => {
-  it.each(['Express', 'Fastify'] as const)(
-    'elects a leader although a global interceptor wraps every response body, on %s',
-    async (kind) => {
-      const groups = await groupOf(2, 'none');
-      const bound: Bound = {
-        providers: [
-          { provide: APP_INTERCEPTOR, useValue: wrapping },
-          { provide: APP_PIPE, useValue: strict },
-        ],
-      };
+  it.each(kinds)('elects a leader although a global interceptor wraps every response body, on %s', async (kind) => {
+    const groups = await groupOf(2, 'none');
+    const bound: Bound = {
+      providers: [
+        { provide: APP_INTERCEPTOR, useValue: wrapping },
+        { provide: APP_PIPE, useValue: strict },
+      ],
+    };
 
-      const members = await Promise.all(groups.map((group) => start(kind, [group], bound)));
+    const members = await Promise.all(groups.map((group) => start(kind, [group], bound)));
 
-      await until('a serving leader', () => members.some((app) => electionOf(app).state().serving));
-    },
-  );
+    await until('a serving leader', () => members.some((app) => electionOf(app).state().serving));
+  });
 
   it.each<readonly [string, Bound, RegExp]>([
     [

@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
+import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { peerMessageBytesMax } from '../hosting/raw-body.js';
 import { acceptBinaryBodies } from './binary-bodies.js';
@@ -49,11 +50,20 @@ export class VerifiedCalls implements OnModuleInit {
       this.groups.all.some((group) => !group.config.isSingleProcess && !this.groups.isClosed(group));
     acceptBinaryBodies(httpAdapter, (request) => this.routes.has(routeOf(request)) && servesCalls());
     if (!this.verification.isPossible) return;
-    interceptRequests(httpAdapter, (request, response, actions) => {
+    const isInFront = interceptRequests(httpAdapter, (request, response, actions) => {
       const route = routeOf(request);
       if (!this.routes.has(route) || request.headers.origin !== undefined) actions.pass();
       else void this.receive(route, request, response, actions);
     });
+    if (!isInFront) void this.groups.started.then(() => this.warnOfAdapter(httpAdapter.getType()));
+  }
+
+  private warnOfAdapter(type: string): void {
+    if (!this.groups.all.some(isCalledByMembers)) return;
+    const { basePath } = this.groups;
+    this.groups.warn(
+      `calls between members cannot bypass the application's global middleware and guards on the HTTP adapter ${JSON.stringify(type)}. If those reject them, the group may have no leader. Let requests below ${basePath}/leader and ${basePath}/raft pass, because this package authenticates them itself. Alternatively, use Express, Fastify or NodeAdapter`,
+    );
   }
 
   /**
@@ -102,4 +112,10 @@ export class VerifiedCalls implements OnModuleInit {
       this.heldBytes -= bytes;
     }
   }
+}
+
+/** The answer is final once the group has started. A group on a server does not know its other members in advance. */
+function isCalledByMembers({ config, traits, needsCalls, isObserver }: HostedGroup): boolean {
+  if (!needsCalls || isObserver || config.isSingleProcess || config.ports.transport !== undefined) return false;
+  return traits.server !== undefined || config.members.length > 1 || config.isJoining;
 }
