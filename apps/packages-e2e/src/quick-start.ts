@@ -3,39 +3,61 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { startPostgres } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
-import { withApplicationOnPostgres } from './following-postgres/application-on-postgres.js';
-import { compile, copyFixtures } from './fresh-application.js';
+import { withApplicationOnPostgres, type ApplicationOnPostgres } from './following-postgres/application-on-postgres.js';
+import { compile, copyFixtures, readText, replaceOnce } from './fresh-application.js';
 import { exampleIn } from './readme-programs.js';
 import { RunningProgram } from './run.js';
 
-/** Writes the files of the leader package's quick start, and the generated files that it relies on. */
-export function writeQuickStart(application: string): Promise<void> {
-  return writeExamples(application, 'docs/leader/README.md', ['quick-start-service', 'quick-start-postgres']);
+/** The steps of a quick start: a file to save, and the list of the root module that receives its class. */
+const quickStarts = {
+  leader: { page: 'docs/leader/README.md', file: 'quick-start-service', list: 'providers', name: 'ReportsService' },
+  cache: {
+    page: 'docs/cache/postgres.md',
+    file: 'quick-start-controller',
+    list: 'controllers',
+    name: 'ToysController',
+  },
+};
+
+/** Follows a quick start in a generated project. It omits the imports that the root module already has. */
+export async function applyQuickStart(application: string, which: keyof typeof quickStarts): Promise<void> {
+  const { page, file, list, name } = quickStarts[which];
+  const code = exampleIn(page, file);
+  // The first line of the example is a comment with its path.
+  await writeFile(join(application, code.slice('// '.length, code.indexOf('\n'))), code);
+  const before = readText(application, 'src/app.module.ts');
+  const imports = exampleIn(page, 'quick-start-imports').replaceAll(/.+\n/g, (line) =>
+    before.includes(line) ? '' : line,
+  );
+  const withModules = replaceOnce(before, 'imports: [', `imports: [\n${exampleIn(page, 'quick-start-modules')}`);
+  const after = imports + replaceOnce(withModules, `${list}: [`, `${list}: [${name}, `);
+  await writeFile(join(application, 'src/app.module.ts'), after);
+}
+
+/** Writes the files of a quick start, and stand-ins for the generated files that it relies on. */
+export function writeQuickStart(application: string, which: keyof typeof quickStarts = 'leader'): Promise<void> {
+  copyFixtures('generated', join(application, 'src'));
+  return applyQuickStart(application, which);
 }
 
 /** Builds the quick start of the cache's PostgreSQL guide in an empty folder, and follows its steps. */
 export async function expectCacheQuickStartToHit(application: string): Promise<void> {
-  const page = 'docs/cache/postgres.md';
-  await writeExamples(application, page, ['quick-start-controller', 'quick-start-module']);
+  await writeQuickStart(application, 'cache');
   await writeFile(join(application, 'package.json'), '{ "type": "module" }');
   await compile(application, { isolatedModules: true });
-  const table = exampleIn(page, 'quick-start-table');
 
-  await withApplicationOnPostgres(application, 'dist/main.js', table, async ({ get, warm, sql }) => {
-    await warm('/toys');
-    await sql('UPDATE toys SET price = 12');
-
-    expect(await get('/toys')).toEqual({ body: [{ name: 'tux', price: 12 }], isHit: false });
-  });
+  await withApplicationOnPostgres(application, 'dist/main.js', toysTable(), expectHitAndThenNewRow);
 }
 
-async function writeExamples(application: string, page: string, names: readonly string[]): Promise<void> {
-  copyFixtures('generated', join(application, 'src'));
-  for (const name of names) {
-    const code = exampleIn(page, name);
-    // The first line of each of these examples is a comment with its path.
-    await writeFile(join(application, code.slice('// '.length, code.indexOf('\n'))), code);
-  }
+export function toysTable(): string {
+  return exampleIn('docs/cache/postgres.md', 'quick-start-table');
+}
+
+export async function expectHitAndThenNewRow({ get, warm, sql }: ApplicationOnPostgres): Promise<void> {
+  await warm('/toys');
+  await sql('UPDATE toys SET price = 12');
+
+  expect(await get('/toys')).toEqual({ body: [{ name: 'tux', price: 12 }], isHit: false });
 }
 
 /** Runs two instances with only the database URL in `.env`, and kills the first. */

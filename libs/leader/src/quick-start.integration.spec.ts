@@ -24,17 +24,17 @@ class AppController {}
 class AppService {}
 
 function rootModule(): Type {
-  // example: quick-start-postgres
   @Module({
     imports: [
+      // example: quick-start-modules
       ConfigModule.forRoot(),
       LeaderModule.forRoot({ isGlobal: true, engine: postgres(process.env.DATABASE_URL) }),
+      // end
     ],
     controllers: [AppController],
     providers: [AppService, ReportsService],
   })
   class AppModule {}
-  // end
   return AppModule;
 }
 

@@ -66,7 +66,7 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
   ];
   // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
-  const compiledElsewhere = ['nightly-report', 'digests'];
+  const compiledElsewhere = ['nightly-report', 'digests', 'quick-start-imports'];
 
   const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));
 

@@ -18,6 +18,7 @@ export async function withApplicationOnPostgres(
   main: string,
   setup: string,
   use: (application: ApplicationOnPostgres) => Promise<void>,
+  settings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const server = await startPostgres();
   const client = new pg.Client(server.url);
@@ -31,7 +32,8 @@ export async function withApplicationOnPostgres(
   try {
     await client.connect();
     await client.query(setup);
-    program = new RunningProgram(folder, process.execPath, [main], { DATABASE_URL: server.url, PORT: `${port}` });
+    const env = { DATABASE_URL: server.url, PORT: `${port}`, ...settings };
+    program = new RunningProgram(folder, process.execPath, [main], env);
     await program.printed('successfully started');
     await use({ program, sql: (text) => client.query(text), get, warm });
   } finally {
