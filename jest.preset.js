@@ -8,7 +8,10 @@ delete swc.$schema;
 /** @type {import('jest').Config} */
 module.exports = {
   testEnvironment: join(__dirname, 'tools/workspace/jest/environment.js'),
-  setupFilesAfterEnv: [join(__dirname, 'tools/workspace/jest/seed-properties.mjs')],
+  setupFilesAfterEnv: [
+    join(__dirname, 'tools/workspace/jest/seed-properties.mjs'),
+    ...(process.env.PROXY_PROVIDERS ? [join(__dirname, 'tools/workspace/jest/proxy-providers.mjs')] : []),
+  ],
   testMatch: ['**/src/**/*.spec.ts', '**/src/**/*.e2e-spec.ts'],
   moduleFileExtensions: ['ts', 'js', 'mjs', 'json'],
   extensionsToTreatAsEsm: ['.ts'],

@@ -4,7 +4,7 @@ import { ForbiddenException, StreamableFile } from '@nestjs/common';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
 import { createGate } from '@quorumkit/cache/testing';
-import { type TestBed, until, type Response, type Route } from './test-bed.js';
+import { platforms, type Platform, type TestBed, until, type Response, type Route } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 
 const price = 'select price from toys where id = 1';
@@ -16,7 +16,7 @@ const price = 'select price from toys where id = 1';
     withTestBed((opened) => (bed = opened));
 
     /** Caches a route, and ages its entry until the next hit is compared. The handler then also calls `later`. */
-    async function startChanging(later: (response: Response) => unknown, platform?: 'express' | 'fastify') {
+    async function startChanging(later: (response: Response) => unknown, platform?: Platform) {
       let hasChanged = false;
       const handler = async (_: unknown, response: Response) => {
         response.header('location', '/first');
@@ -30,7 +30,7 @@ const price = 'select price from toys where id = 1';
       return instance;
     }
 
-    describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+    describe.each(platforms)('on %s', (platform) => {
       it.each<[string, (response: Response) => unknown, object]>([
         ['changes a header', (response) => void response.header('location', '/second'), { location: '/second' }],
         ['throws a 403', () => Promise.reject(new ForbiddenException()), { status: 403 }],

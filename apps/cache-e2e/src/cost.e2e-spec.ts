@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { describe, expect, it, jest } from '@jest/globals';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
-import { type TestBed, type Instance } from './test-bed.js';
+import { platforms, type TestBed, type Instance } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
@@ -22,7 +22,7 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
   let bed: TestBed;
   withTestBed((opened) => (bed = opened));
 
-  describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+  describe.each(platforms)('on %s', (platform) => {
     it('caches the very first response after a write, even if a guard reads the written table before the handler runs', async () => {
       const { get } = await bed.start({ platform, guard: () => bed.read(price) });
 

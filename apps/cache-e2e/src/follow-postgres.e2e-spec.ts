@@ -4,7 +4,7 @@ import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/i
 
 import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
 import * as cache from '@quorumkit/cache';
-import { schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
+import { platforms, schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
 const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgrelid::regclass::text) from pg_trigger
@@ -23,7 +23,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
   afterEach(() => bed.close());
   afterAll(() => server?.dispose());
 
-  describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+  describe.each(platforms)('on %s', (platform) => {
     it('serves hits until a table that the route reads is written, and then caches the new response', async () => {
       const { get } = await bed.start({ platform, guard: () => bed.read('select name from users') });
 

@@ -12,7 +12,6 @@ import {
   type Type,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import {
   BehaviorSubject,
@@ -40,6 +39,7 @@ import {
 
 import * as library from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
+import { adapterOf, platforms } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import { until, type TestBed } from './test-bed.js';
 
@@ -93,7 +93,7 @@ function toys({
   let bed: TestBed;
   withTestBed((opened) => (bed = opened));
 
-  describe.each(['express', 'fastify'])('on %s', (platform) => {
+  describe.each(platforms)('on %s', (platform) => {
     async function start(controllers: Type[], globals: NestInterceptor[] = []) {
       const database = postgres.followPostgres(bed.url, { tables: 'all', install: true });
       const root = {
@@ -104,9 +104,7 @@ function toys({
       const warnings: string[] = [];
       const warn = (line: string) => void warnings.push(line);
       const options = { logger: { log: () => undefined, warn, error: warn } };
-      const app = await (platform === 'fastify'
-        ? NestFactory.create(root, new FastifyAdapter(), options)
-        : NestFactory.create(root, options));
+      const app = await NestFactory.create(root, adapterOf(platform), options);
       bed.onClose(() => app.close());
       await app.useGlobalInterceptors(...globals).listen(0, '127.0.0.1');
       const url = await app.getUrl();

@@ -8,7 +8,7 @@ import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/i
 
 import * as cache from '@quorumkit/cache';
 import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
-import { TestBed, until } from './test-bed.js';
+import { platforms, TestBed, until } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
 const price = 'select price from toys where id = 1';
@@ -29,7 +29,7 @@ const price = 'select price from toys where id = 1';
   });
   afterAll(() => server?.dispose());
 
-  it.each(['express', 'fastify'] as const)(
+  it.each(platforms)(
     'needs no key, response record, poll or further async context while the route is paused, on %s',
     async (platform) => {
       const key = jest.fn(() => 'toys/price' as cache.CacheKey);

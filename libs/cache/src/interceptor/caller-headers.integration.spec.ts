@@ -43,7 +43,7 @@ const intercepting = (handler: Handler): NestInterceptor => ({
   },
 });
 
-describe.each(adapters)('the response headers that a load sets, on %s', (_, adapter) => {
+describe.each(adapters)('the response headers that a load sets, on %s', (platform, adapter) => {
   const startApplication = routeApplication(adapter);
 
   async function start(
@@ -145,7 +145,9 @@ describe.each(adapters)('the response headers that a load sets, on %s', (_, adap
     ])('if an inner interceptor %s', async (title, change) => {
       const { second } = await start(setting('x-page'), { after: [intercepting(change)] });
 
-      expect((await second(title === 'sets the user' ? {} : ann)).how).toContain('detail=header');
+      // On NodeAdapter, the cache assumes that later code reads the request, so the new property alone prevents sharing.
+      const detail = platform === 'NodeAdapter' && title === 'sets the user' ? 'locals' : 'header';
+      expect((await second(title === 'sets the user' ? {} : ann)).how).toContain(`detail=${detail}`);
     });
 
     it.each([

@@ -19,7 +19,7 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { map, raceWith, Subject } from 'rxjs';
+import { map, raceWith, ReplaySubject } from 'rxjs';
 
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
@@ -132,7 +132,7 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
   });
 
   it('does not store the headers of a fallback that an outer interceptor sent during the load', async () => {
-    const [fallback, gate] = [new Subject<string[]>(), createGate()];
+    const [fallback, gate] = [new ReplaySubject<string[]>(), createGate()];
     let runs = 0;
     const { get, loadsEnded } = await start(platform, {
       prepare: (app) =>

@@ -79,7 +79,7 @@ class Routes {
   }
 }
 
-describe.each(adapters)("the application's own caching headers on %s", (_, adapter) => {
+describe.each(adapters)("the application's own caching headers on %s", (platform, adapter) => {
   const start = routeApplication(adapter);
 
   it.each([
@@ -123,7 +123,15 @@ describe.each(adapters)("the application's own caching headers on %s", (_, adapt
     const miss = await get(path, { 'if-none-match': tags });
     const hit = await get(path, { 'if-none-match': tags });
 
-    expect([miss.status, hit.status]).toEqual([status, status]);
+    // The cache leaves conditional requests to NodeAdapter, which does not evaluate them.
+    const expected = platform === 'NodeAdapter' ? 200 : status;
+    expect([miss.status, hit.status]).toEqual([expected, expected]);
+  });
+
+  it('adds an ETag, except on NodeAdapter', async () => {
+    const { get } = await start({ controllers: [Routes] });
+
+    expect('etag' in (await get('/plain')).headers).toBe(platform !== 'NodeAdapter');
   });
 });
 

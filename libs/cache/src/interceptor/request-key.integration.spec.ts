@@ -17,6 +17,7 @@ import { Controller, Get, Logger, Req, type NestInterceptor } from '@nestjs/comm
 import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 
 import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { CoherentCacheModule } from '../module/coherent-cache.module.js';
@@ -79,6 +80,7 @@ const logging: NestInterceptor = { intercept: (_, next) => next.handle() };
 describe.each([
   ['Express', (): AbstractHttpAdapter => new ExpressAdapter()],
   ['Fastify', (): AbstractHttpAdapter => new FastifyAdapter()],
+  ['NodeAdapter', (): AbstractHttpAdapter => new NodeAdapter()],
 ])('a cached route on %s', (_, adapter) => {
   it.each([{ 'content-length': '3' }, { 'transfer-encoding': 'chunked' }])(
     'shares nothing with a request that has a body and %j',

@@ -22,6 +22,7 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import { tap } from 'rxjs';
 
 import { createRawFastPath } from '../fast-path/raw-fast-path.js';
@@ -138,6 +139,7 @@ class OuterController {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
+  ['NodeAdapter', () => new NodeAdapter()],
 ])('request headers in the key of a cache for one process, on %s', (_, adapter) => {
   const warnings: string[] = [];
   let app: INestApplication;

@@ -22,6 +22,7 @@ import {
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import { map } from 'rxjs';
 
 import { cacheGroup } from '../core/cache-key.js';
@@ -156,7 +157,8 @@ afterEach(() => app.close());
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
-])('the cache in an ordinary application on %s', (_, adapter) => {
+  ['NodeAdapter', () => new NodeAdapter()],
+])('the cache in an ordinary application on %s', (platform, adapter) => {
   async function start(
     options: OwnDataCacheOptions = {},
     prepare?: () => void,
@@ -266,7 +268,7 @@ describe.each([
   });
 
   it.each([
-    ['caches its JSON if there is no other interceptor', [], true],
+    ['caches its JSON if there is no other interceptor, except on NodeAdapter', [], platform !== 'NodeAdapter'],
     ['does not cache it if another interceptor needs the object', [serializer], false],
   ])(
     'can store an ORM entity with getters only as JSON, not as a copy of the object, so it %s',

@@ -20,11 +20,10 @@ import {
   type Provider,
 } from '@nestjs/common';
 import { APP_INTERCEPTOR, NestFactory, REQUEST } from '@nestjs/core';
-import { ExpressAdapter } from '@nestjs/platform-express';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type * as Cls from 'nestjs-cls';
 import { map } from 'rxjs';
 
+import { adapters } from '../../test/route-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -60,7 +59,7 @@ function reject(): never {
   throw new Error('No user is logged in.');
 }
 
-/** Its getter and its proxy throw, so the cache must not touch them. */
+/** Its getter and its proxy throw, so the cache must not call the getter, and must tolerate the proxy. */
 @Injectable({ scope: Scope.REQUEST })
 class Paging {
   @Inject(REQUEST) readonly request!: object;
@@ -116,7 +115,7 @@ async function until(condition: () => boolean) {
   while (!condition()) await setImmediate();
 }
 
-describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
+describe.each(adapters)('a cached route on %s', (_, adapter) => {
   async function start(
     { imports = [], providers, scope = Scope.DEFAULT, prepare }: Context,
     handler: (totals: Totals) => unknown,
@@ -144,7 +143,7 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
           { provide: APP_INTERCEPTOR, scope, inject: isInjected ? ['totals'] : [], useFactory: envelope },
         ],
       },
-      platform === 'Express' ? new ExpressAdapter() : new FastifyAdapter(),
+      adapter(),
       { logger: false, forceCloseConnections: true },
     );
     apps.push(app);

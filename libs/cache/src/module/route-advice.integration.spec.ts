@@ -17,6 +17,7 @@ import {
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached, type CachedRequest } from '../interceptor/cached.decorator.js';
@@ -59,6 +60,7 @@ class Pages {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
+  ['NodeAdapter', () => new NodeAdapter()],
 ])('@Cached on routes or requests that cannot be cached, on %s', (_, adapter) => {
   let app: INestApplication;
   let logged: string[];

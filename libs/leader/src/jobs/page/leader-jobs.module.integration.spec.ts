@@ -14,6 +14,7 @@ import {
 import { NestFactory, Reflector } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import { map } from 'rxjs';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { LeaderModule } from '../../nest/leader.module.js';
@@ -131,6 +132,7 @@ describe('the jobs page in an application without a group secret', () => {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
+  ['NodeAdapter', () => new NodeAdapter()],
 ])('the jobs page on %s, with a global prefix, versioning, an interceptor and CORS for all origins,', (_, adapter) => {
   const report = 'name=report&group=mail';
   let app: INestApplication;

@@ -3,6 +3,7 @@ import { Body, Controller, Get, HttpException, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import pg from 'pg';
 import { afterTest } from '../../../test/after-test.js';
@@ -45,6 +46,7 @@ class Notes {
 
 const adapters = {
   Express: () => new ExpressAdapter(),
+  NodeAdapter: () => new NodeAdapter(),
   Fastify: () => new FastifyAdapter({ bodyLimit: 1024 }),
   'Fastify with a parser for all types': () => {
     const adapter = new FastifyAdapter({ bodyLimit: 1024 });
@@ -172,7 +174,7 @@ async function behaviourOf({ app, url, close }: Awaited<ReturnType<typeof start>
     expect(await behaviourOf(running)).toEqual(await behaviourOf(await start('Express')));
   });
 
-  describe.each(['Express', 'Fastify'] as const)('on %s', (adapter) => {
+  describe.each(['Express', 'Fastify', 'NodeAdapter'] as const)('on %s', (adapter) => {
     it.each([
       ['absent', 'shop_absent', /ECONNREFUSED/],
       ['read-only', 'shop_frozen', /read-only/],

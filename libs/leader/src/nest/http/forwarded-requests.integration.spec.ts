@@ -27,6 +27,7 @@ import {
 import { type AbstractHttpAdapter, NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import { NEVER, type Observable, Subject, concat, filter, firstValueFrom, of } from 'rxjs';
 import type { Election } from '../../group/election/election.js';
 import type { MemberOptions } from '../../primitives/member.js';
@@ -34,7 +35,7 @@ import { LeaderModule } from '../leader.module.js';
 import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
 import { until } from '../../../test/until.js';
-import { temporaryFolder } from '../../../test/after-test.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 /** The properties that Express and Fastify requests have in common. */
@@ -146,6 +147,7 @@ const adapters: [string, () => AbstractHttpAdapter][] = [
       return adapter;
     },
   ],
+  ['NodeAdapter', () => new NodeAdapter({ trustProxy: '127.0.0.1' })],
 ];
 
 interface Call {
@@ -337,3 +339,44 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
     await isLeft;
   });
 });
+
+describe.each(adapters)(
+  "a forwarded POST from a site without HTTPS, with Nest's CSRF protection on %s,",
+  (_, adapter) => {
+    const site = 'http://shop.example';
+
+    it.each([
+      [403, []],
+      [201, [site]],
+    ])('gets %d if trustedOrigins is %j', async (status, trustedOrigins) => {
+      @Controller('orders')
+      @ForwardToLeader()
+      class OrdersController {
+        @Post()
+        place(): void {}
+      }
+      const folder = await temporaryFolder('csrf-');
+      const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl(), priority: 1 })));
+      const elections = await Promise.all(
+        members.map(async ({ id, url }) => {
+          const options = { nodeId: id, members, dataDir: join(folder, id), auth: 'none', metrics: false } as const;
+          const root = { module: class {}, imports: [LeaderModule.forRoot(options)], controllers: [OrdersController] };
+          const app = await NestFactory.create(root, adapter(), { logger: false, forceCloseConnections: true });
+          afterTest(() => app.close());
+          app.enableCsrfProtection({ trustedOrigins });
+          await app.listen(new URL(url).port, '127.0.0.1');
+          return app.get<Election>(electionToken());
+        }),
+      );
+      const leader = await until('a leader', () => elections.find((each) => each.state().serving)?.state().id);
+      const post = async (isLeader: boolean, origin: string) => {
+        const url = members.find(({ id }) => (id === leader) === isLeader)?.url ?? '';
+        return (await call(url, { path: '/orders', method: 'POST', headers: { host: 'shop.example', origin } })).status;
+      };
+
+      const statuses = [await post(true, site), await post(false, site), await post(false, 'http://other.example')];
+
+      expect(statuses).toEqual([201, status, 403]);
+    });
+  },
+);

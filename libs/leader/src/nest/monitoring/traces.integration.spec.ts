@@ -4,6 +4,7 @@ import { Body, Controller, type DynamicModule, type INestApplicationContext, Inj
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { NodeAdapter } from '@nestjs/platform-node';
 import {
   InMemorySpanExporter,
   NodeTracerProvider,
@@ -88,6 +89,7 @@ function inOwnSpan<T>(name: string, work: () => Promise<T>): Promise<T> {
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
+  ['NodeAdapter', () => new NodeAdapter()],
 ])('OpenTelemetry tracing on %s', (_, adapter) => {
   let folder: string;
   let leader: INestApplicationContext;
