@@ -5,7 +5,7 @@ describe('the changelog', () => {
   it('has two releases, and the security corrections of the earlier ones', () => {
     const release = expect.stringMatching(/^## \d+\.\d+\.\d+$/);
 
-    expect(read('CHANGELOG.md').match(/^## .*/gm)).toEqual([
+    expect(read('CHANGELOG.md').match(/^## (?!Unreleased$).*/gm)).toEqual([
       release,
       release,
       '## Security corrections in earlier releases',
