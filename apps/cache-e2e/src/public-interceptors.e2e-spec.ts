@@ -315,7 +315,8 @@ function toys({
           [toys({ onClass: isGlobal ? [ByRole] : paging, handler })],
           isGlobal ? paging : [],
         );
-        await warm();
+        // On NodeAdapter, the cache assumes that later code reads the request, so the route's own interceptor counts too.
+        if (isGlobal || platform !== 'node') await warm();
 
         expect([await get('admin', 'toys/all'), await get('admin', 'toys/all')]).toEqual(['3', '3']);
         expect(warnings).toEqual([expect.stringContaining('request.paging.total')]);
