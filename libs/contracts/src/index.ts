@@ -130,6 +130,11 @@ export {
 export { OrderQuery } from './orders/order-cost.js';
 export { type OrderNumber, parseOrderNumber } from './orders/order-number.js';
 export {
+  type ComputedField,
+  type ComputedFields,
+  computedFields,
+  computedOf,
+  IncludeQuery,
   internalOrderView,
   OrderAnswer,
   OrdersPage,

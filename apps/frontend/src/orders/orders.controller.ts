@@ -5,10 +5,10 @@ import {
   describeKeyProblem,
   headerNames,
   idempotencyKeySchema,
+  IncludeQuery,
   OrderAnswer,
   type OrderNumber,
   OrderPlacedAnswer,
-  OrderQuery,
   parseIdempotencyKey,
   PlaceOrderBody,
   publicOrderView,
@@ -59,7 +59,7 @@ export class OrdersController {
   async place(
     @Body() order: PlaceOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
-    @Query() query: OrderQuery,
+    @Query() query: IncludeQuery,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OrderPlacedAnswer> {
@@ -82,7 +82,7 @@ export class OrdersController {
   @ApiProblems('order-not-found', 'overloaded', 'bad-gateway', 'no-leader')
   async find(
     @Param() params: OrderParams,
-    @Query() query: OrderQuery,
+    @Query() query: IncludeQuery,
     @Req() request: FastifyRequest,
   ): Promise<OrderAnswer> {
     const number = Number(params.number) as OrderNumber;

@@ -1,39 +1,61 @@
-import { optionalFields, spreadsheetCsvOptions, toSpreadsheetText } from '@toystore/contracts';
+import {
+  type ComputedField,
+  computedFields,
+  optionalFields,
+  spreadsheetCsvOptions,
+  toSpreadsheetText,
+} from '@toystore/contracts';
 import type { OrderLedger, PlacedOrder } from '@toystore/domain/order';
 import { stringify } from 'csv-stringify/sync';
 
 export type Columns = readonly (keyof PlacedOrder)[];
 
+interface ComputedColumn {
+  readonly title: string;
+  readonly cellOf: (order: PlacedOrder) => string | undefined;
+}
+
+const computedColumns: Readonly<Record<ComputedField, ComputedColumn>> = {
+  cost: { title: 'cost', cellOf: ({ cost }) => cost?.toFixed(2) },
+};
+
 const required: Columns = ['number', 'name', 'quantity'];
-const all: Columns = [...required, ...optionalFields.map(({ field }) => field)];
-const allWithCost: Columns = [...all, 'cost'];
+const content: Columns = [...required, ...optionalFields.map(({ field }) => field)];
 
 /**
- * Returns the columns of `orders.csv`. The optional columns appear once an order needs one. Until then, the file has
- * the columns of earlier releases. `cost` always follows all other columns, so that these keep their positions.
+ * Returns the columns of `orders.csv`. A column appears once an order needs it or a later one, so that each column keeps
+ * its position. Until then, the file has the columns of earlier releases.
  */
 export function columnsOf({
   hasOptionalContent,
-  hasCosts,
-}: Pick<OrderLedger, 'hasOptionalContent' | 'hasCosts'>): Columns {
-  if (hasCosts) return allWithCost;
-  return hasOptionalContent ? all : required;
+  hasComputed,
+}: Pick<OrderLedger, 'hasOptionalContent' | 'hasComputed'>): Columns {
+  const computed = computedFields.slice(0, computedFields.findLastIndex((field) => hasComputed[field]) + 1);
+  return hasOptionalContent || computed.length > 0 ? [...content, ...computed] : required;
 }
 
 export function csvHeader(columns: Columns): string {
-  return stringify([[...columns]], spreadsheetCsvOptions.start);
+  return stringify([columns.map(titleOf)], spreadsheetCsvOptions.start);
 }
 
 /** Returns the known columns that a header names. The file may be from a release that had fewer. */
 export function columnsIn(header: string): Columns {
-  const names = header.trim().split(',');
-  return names.flatMap((name) => allWithCost.filter((column) => column === name));
+  const titles = header.trim().split(',');
+  return titles.flatMap((title) => [...content, ...computedFields].filter((column) => titleOf(column) === title));
 }
 
 /** Formats orders as CSV rows. Names and notes are escaped so that a spreadsheet neither evaluates nor splits them. */
 export function csvRows(orders: readonly PlacedOrder[], columns: Columns): string {
   const rows = orders.map((order) =>
-    columns.map((column) => (column === 'cost' ? order.cost?.toFixed(2) : order[column])),
+    columns.map((column) => (isComputed(column) ? computedColumns[column].cellOf(order) : order[column])),
   );
   return stringify(rows, { ...spreadsheetCsvOptions.rows, cast: { string: toSpreadsheetText } });
+}
+
+function titleOf(column: keyof PlacedOrder): string {
+  return isComputed(column) ? computedColumns[column].title : column;
+}
+
+function isComputed(column: keyof PlacedOrder): column is ComputedField {
+  return column in computedColumns;
 }

@@ -190,7 +190,7 @@ describe('the recipes for contributors [needs a POSIX shell]', () => {
     await expectSuccess('nx run docs:reference');
 
     await expectSuccess(
-      'jest api-document settings-files app.module.integration corrections projection product-fields field-gate',
+      'jest api-document settings-files app.module.integration corrections projection product-fields field-gate field-versions describe-messages',
     );
   });
 

@@ -1,12 +1,16 @@
 import { integerMember, type ProblemResponse, textMember } from './read-response.js';
+import { type ComputedFields, computedOf } from '../orders/order-view.js';
 import type { OrderPlacedView } from '../orders/place-order.js';
 import type { ProblemExtensions } from '../problem/problem-details.js';
 import type { ProblemCode } from '../problem/problem-types.js';
 import { catalogVersionOf, headerNames } from '../routes.js';
 import type { FieldProblem } from '../validation/field-problem.js';
 
-/** The order was placed, and is stored on a majority of the replicas. */
-export interface OrderPlaced {
+/**
+ * The order was placed, and is stored on a majority of the replicas. A computed field is absent if it was not requested,
+ * or if the store did not record it.
+ */
+export interface OrderPlaced extends ComputedFields {
   readonly kind: 'placed';
   readonly orderNumber: number;
   /** Whether this is a replay of the response to an earlier request with the same idempotency key. */
@@ -135,16 +139,13 @@ export function writePlacedHeaders({ replayed, version }: OrderPlaced): Record<s
 }
 
 /** Reads a placed order from the body and the headers of a response. */
-export function readPlaced(
-  { order_number: orderNumber, cost }: OrderPlacedView,
-  headers: Readonly<Record<string, unknown>>,
-): OrderPlaced {
+export function readPlaced(view: OrderPlacedView, headers: Readonly<Record<string, unknown>>): OrderPlaced {
   return {
     kind: 'placed',
-    orderNumber,
+    orderNumber: view.order_number,
     replayed: headers[headerNames.idempotencyReplayed] === 'true',
     version: catalogVersionOf(headers[headerNames.minCatalogSeq]),
-    ...(cost !== undefined && { cost }),
+    ...computedOf(view),
   };
 }
 

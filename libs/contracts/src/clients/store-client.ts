@@ -1,6 +1,5 @@
 import { contentOf } from '../orders/order-content.js';
-import type { OrderQuery } from '../orders/order-cost.js';
-import { OrderAnswer, type OrderView } from '../orders/order-view.js';
+import { type IncludeQuery, OrderAnswer, type OrderView } from '../orders/order-view.js';
 import { OrderPlacedAnswer } from '../orders/place-order.js';
 import { type OrderOutcome, readPlaced, readRejection } from './place-order-result.js';
 import {
@@ -86,8 +85,8 @@ export class StoreClient {
     return unavailableOrThrow(problem, target);
   }
 
-  /** With `include: 'cost'`, a placed order has its cost, provided that the store recorded one. */
-  async placeOrder(order: OrderToPlace & OrderQuery): Promise<OrderOutcome> {
+  /** A placed order has the computed fields that `include` names, provided that the store recorded them. */
+  async placeOrder(order: OrderToPlace & IncludeQuery): Promise<OrderOutcome> {
     const { key, deadlineMs, signal } = order;
     const headers = { [headerNames.idempotencyKey]: key };
     const { response, target } = await this.sender.post(withQuery(publicRoutes.orders, order), contentOf(order), {
@@ -104,8 +103,8 @@ export class StoreClient {
     throw unexpected(problem, target);
   }
 
-  /** With `include: 'cost'`, the order has its cost, provided that the store recorded one. */
-  async order(number: number, options: CallOptions & OrderQuery = {}): Promise<StoreOrderResult> {
+  /** The order has the computed fields that `include` names, provided that the store recorded them. */
+  async order(number: number, options: CallOptions & IncludeQuery = {}): Promise<StoreOrderResult> {
     const { response, target } = await this.sender.get(withQuery(orderPath(number), options), options);
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, response, target).data };
     const problem = readProblem(response);
@@ -114,6 +113,6 @@ export class StoreClient {
   }
 }
 
-function withQuery(path: string, { include }: OrderQuery): string {
+function withQuery(path: string, { include }: IncludeQuery): string {
   return include === undefined ? path : `${path}?include=${include}`;
 }

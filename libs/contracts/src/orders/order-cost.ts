@@ -1,6 +1,6 @@
 import { OneOfProperty, PriceProperty } from '../validation/property.js';
 
-/** The query of `POST /orders` and `GET /orders/:number` on the public port. */
+/** The query of a public order route that requests at most the cost. `IncludeQuery` has every computed field. */
 export class OrderQuery {
   @OneOfProperty(['cost'], { optional: true, description: '`cost` adds the cost of the order to the response' })
   readonly include?: 'cost';

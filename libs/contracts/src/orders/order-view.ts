@@ -1,8 +1,8 @@
-import { FlagProperty, IntegerProperty, ListProperty, MessageProperty } from '../validation/property.js';
+import { FlagProperty, IntegerProperty, ListProperty, MessageProperty, OneOfProperty } from '../validation/property.js';
 
 import { acceptsCosts } from './log-version.js';
 import { contentOf, OrderContent } from './order-content.js';
-import { CostProperty, type OrderQuery } from './order-cost.js';
+import { CostProperty } from './order-cost.js';
 
 /** The maximum number of orders in one page of `GET /orders?after=N`. */
 export const ordersPerPageMax = 1000;
@@ -16,17 +16,67 @@ export class OrderView extends OrderContent {
   cost?: number;
 }
 
-/** The order as the public API returns it: with its cost only if the query requests it. */
-export function publicOrderView(order: OrderView, { include }: OrderQuery): OrderView {
-  const { number, cost } = order;
-  return { number, ...contentOf(order), ...(include === 'cost' && cost !== undefined && { cost }) };
+/** A field that the store computes: each one that `OrderView` declares itself, except the number. */
+export type ComputedField = Exclude<keyof OrderView, keyof OrderContent | 'number'>;
+
+/** The computed fields of an order. Any of them may be missing, because earlier releases did not record it. */
+export type ComputedFields = { readonly [Field in ComputedField]?: OrderView[Field] | undefined };
+
+/** What each computed field is, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */
+const descriptions: Readonly<Record<ComputedField, string>> = { cost: 'the cost of the order' };
+
+export const computedFields = Object.keys(descriptions) as readonly ComputedField[];
+
+/** Copies those of the computed `fields` that an order has. */
+export function computedOf(
+  order: ComputedFields,
+  fields: readonly ComputedField[] = computedFields,
+): Pick<OrderView, ComputedField> {
+  const found: Partial<Record<ComputedField, unknown>> = {};
+  for (const field of fields) if (order[field] !== undefined) found[field] = order[field];
+  return found as Pick<OrderView, ComputedField>;
+}
+
+/** Each list of different fields, in any order, with commas between them. */
+type FieldList<Field extends string, All extends string = Field> = Field extends unknown
+  ? Field | `${Field},${FieldList<Exclude<All, Field>>}`
+  : never;
+
+function fieldLists(fields: readonly string[]): string[] {
+  const startingWith = (first: string): string[] =>
+    fieldLists(fields.filter((field) => field !== first)).map((rest) => `${first},${rest}`);
+  return [...fields, ...fields.flatMap(startingWith)];
+}
+
+/** The query of `POST /orders` and `GET /orders/:number` on the public port. */
+export class IncludeQuery {
+  @OneOfProperty(fieldLists(computedFields), {
+    optional: true,
+    description: computedFields.map((field) => `\`${field}\` adds ${descriptions[field]} to the response`).join('; '),
+  })
+  readonly include?: FieldList<ComputedField>;
+}
+
+/** The computed fields of a public response: those that the query requests. */
+export function includedFields({ include }: IncludeQuery): readonly ComputedField[] {
+  const requested = include?.split(',') ?? [];
+  return computedFields.filter((field) => requested.includes(field));
+}
+
+/** The computed fields of an internal response. A caller that accepts costs ignores any field that it does not know. */
+export function acceptedFields(logVersionHeader: string | undefined): readonly ComputedField[] {
+  return acceptsCosts(logVersionHeader) ? computedFields : [];
+}
+
+/** The order as the public API returns it: with only the computed fields that the query requests. */
+export function publicOrderView(order: OrderView, query: IncludeQuery): OrderView {
+  return { number: order.number, ...contentOf(order), ...computedOf(order, includedFields(query)) };
 }
 
 /** The order as a replica returns it: with only the fields that the caller's release (`Log-Version`) supports. */
 export function internalOrderView(order: OrderView, logVersionHeader: string | undefined): OrderView {
-  const { number, cost } = order;
   const content = contentOf(order, { version: Number(logVersionHeader ?? 0) });
-  return { number, ...content, ...(acceptsCosts(logVersionHeader) && cost !== undefined && { cost }) };
+  return { number: order.number, ...content, ...computedOf(order, acceptedFields(logVersionHeader)) };
 }
 
 /** The response to `GET /orders/:number` on the public port. */

@@ -1,8 +1,15 @@
 import { IntegerProperty, MessageProperty } from '../validation/property.js';
 
-import { acceptsCosts } from './log-version.js';
 import { OrderContent } from './order-content.js';
-import { CostProperty, type OrderQuery } from './order-cost.js';
+import { CostProperty } from './order-cost.js';
+import {
+  acceptedFields,
+  type ComputedField,
+  type ComputedFields,
+  computedOf,
+  includedFields,
+  type IncludeQuery,
+} from './order-view.js';
 
 /** The body of `POST /orders` on the public port. */
 export class PlaceOrderBody extends OrderContent {}
@@ -19,26 +26,24 @@ export class OrderPlacedView {
   cost?: number;
 }
 
-interface Placed {
+interface Placed extends ComputedFields {
   readonly orderNumber: number;
-  readonly cost?: number | undefined;
 }
 
-/** A placed order as the public API returns it: with its cost only if the query requests it. */
-export function publicPlacedView({ orderNumber, cost }: Placed, { include }: OrderQuery): OrderPlacedView {
-  return placedView(orderNumber, include === 'cost' ? cost : undefined);
+/** A placed order as the public API returns it: with only the computed fields that the query requests. */
+export function publicPlacedView(placed: Placed, query: IncludeQuery): OrderPlacedView {
+  return placedView(placed, includedFields(query));
 }
 
-/** Builds the leader's response for a placed order. Omits the cost if the caller's `Log-Version` is too old for it. */
-export function internalPlacedView(
-  { orderNumber, cost }: Placed,
-  logVersionHeader: string | undefined,
-): OrderPlacedView {
-  return placedView(orderNumber, acceptsCosts(logVersionHeader) ? cost : undefined);
+/** Builds the leader's response for a placed order, with only the fields that the caller's `Log-Version` supports. */
+export function internalPlacedView(placed: Placed, logVersionHeader: string | undefined): OrderPlacedView {
+  return placedView(placed, acceptedFields(logVersionHeader));
 }
 
-function placedView(orderNumber: number, cost: number | undefined): OrderPlacedView {
-  return cost === undefined ? { order_number: orderNumber } : { order_number: orderNumber, cost };
+function placedView(placed: Placed, fields: readonly ComputedField[]): OrderPlacedView {
+  // This does not compile if `OrderPlacedView` lacks a computed field of `OrderView`.
+  const computed: Pick<OrderPlacedView, ComputedField> = computedOf(placed, fields);
+  return { order_number: placed.orderNumber, ...computed };
 }
 
 /** The response to `POST /orders` on the public port. */

@@ -1,4 +1,4 @@
-import { isSameContent, type OrderView } from '@toystore/contracts';
+import { type ComputedField, computedFields, isSameContent, type OrderView } from '@toystore/contracts';
 import type { ReplicaSnapshot } from './store-snapshot.js';
 import type { Violation } from './violation.js';
 
@@ -34,24 +34,27 @@ export function agreementViolations(replicas: readonly ReplicaSnapshot[]): reado
         broken(`At position ${differing} it lists ${mine}, but ${reference.audit.replica} lists ${theirs}.`),
       );
     }
-    const costs = replicas
-      .slice(0, offset + 1)
-      .map((earlier) => firstCostDifference(replica, earlier))
-      .find((detail) => detail !== undefined);
-    if (costs !== undefined) violations.push(broken(costs));
+    for (const field of computedFields) {
+      const difference = replicas
+        .slice(0, offset + 1)
+        .map((earlier) => firstDifferenceIn(field, replica, earlier))
+        .find((detail) => detail !== undefined);
+      if (difference !== undefined) violations.push(broken(difference));
+    }
     return violations;
   });
 }
 
 /**
- * Compares the cost of each order for which both replicas store one. A replica that ran an earlier release may lack
- * some costs, so the state hash does not cover them, and every pair of replicas must be compared.
+ * Compares a computed field of each order for which both replicas store it. A replica that ran an earlier release may
+ * lack some, so the state hash does not cover them, and every pair of replicas must be compared.
  */
-function firstCostDifference(replica: ReplicaSnapshot, other: ReplicaSnapshot): string | undefined {
-  for (const [offset, { number, cost }] of replica.orders.entries()) {
-    const theirs = other.orders[offset]?.cost;
-    if (cost !== undefined && theirs !== undefined && cost !== theirs)
-      return `Its order ${number} has a cost of ${cost.toFixed(2)}, but ${other.audit.replica} lists ${theirs.toFixed(2)}.`;
+function firstDifferenceIn(field: ComputedField, replica: ReplicaSnapshot, other: ReplicaSnapshot): string | undefined {
+  const format = (value: unknown): string => (field === 'cost' ? Number(value).toFixed(2) : String(value));
+  for (const [offset, { number, [field]: own }] of replica.orders.entries()) {
+    const theirs = other.orders[offset]?.[field];
+    if (own !== undefined && theirs !== undefined && own !== theirs)
+      return `Its order ${number} has a ${field} of ${format(own)}, but ${other.audit.replica} lists ${format(theirs)}.`;
   }
   return undefined;
 }

@@ -1,4 +1,5 @@
 import {
+  computedOf,
   type KeyedOrder,
   keyedOrderOf,
   type OrderContent,
@@ -169,11 +170,11 @@ export class PlaceOrder {
       : this.resultOf(settlement, order, { replayed: false });
   }
 
-  /** The order's total price is read from the ledger, so the first response and every retry report the same amount. */
+  /** The computed fields are read from the ledger, so the first response and every retry report the same values. */
   private resultOf(settlement: Settlement, order: OrderContent, { replayed }: { replayed: boolean }): PlaceOrderResult {
     if (settlement.kind !== 'placed') return notSold(settlement.reason, order);
     const { number, version } = settlement;
-    const cost = this.ports.machine.ledger.findOrder(number)?.cost;
-    return { kind: 'placed', orderNumber: number, replayed, version, ...(cost !== undefined && { cost }) };
+    const computed = computedOf(this.ports.machine.ledger.findOrder(number) ?? {});
+    return { kind: 'placed', orderNumber: number, replayed, version, ...computed };
   }
 }

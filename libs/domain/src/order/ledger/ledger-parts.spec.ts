@@ -1,23 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import type { SnapshotParts } from '@quorumkit/leader';
+import { PartsInMemory } from '../testing/parts-in-memory.js';
 import { OrderLedger } from './order-ledger.js';
 
 /** Enough orders to fill at least one `OrderBlock` and one `KeyBlock`. */
 const orderCount = 70_000;
-
-class PartsInMemory implements SnapshotParts {
-  readonly kept = new Map<string, Uint8Array>();
-
-  keep(bytes: Uint8Array): string {
-    for (const [name, known] of this.kept) if (known === bytes) return name;
-    this.kept.set(`part ${this.kept.size}`, bytes);
-    return `part ${this.kept.size - 1}`;
-  }
-
-  read(name: string): Uint8Array {
-    return Uint8Array.from(this.kept.get(name) ?? []);
-  }
-}
 
 /** Applies sales in entries of at most 1,000. Order `n` has the key `key-<n>`. */
 function sell(ledger: OrderLedger, from: number, to: number): void {

@@ -1,12 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { DebitOutcome, OrderCommand } from './order-command.js';
+import type { DebitOutcome, OrderCommand, RecordedSale } from './order-command.js';
 import { OrderLedger } from './order-ledger.js';
 
 /**
  * Goal: whatever retries, duplicated outcomes and rival leaders put into the log, each idempotency key becomes at most
  * one order, order numbers have no gaps, and a replica restored from a snapshot at any point reaches the same state.
- * Method: random logs of order requests that share a few keys, and outcomes for pending, finished or unknown requests.
+ * Method: random logs of `sales` entries that overlap, mixed with the entries of the first release: order requests that
+ * share a few keys, and outcomes for pending, finished or unknown requests.
  */
 const results: readonly DebitOutcome[] = ['sold', 'insufficient_stock', 'unknown_product'];
 
@@ -28,7 +29,40 @@ function commandOf(each: Step): OrderCommand {
   return { kind: 'intent', key: `k${key}`, fingerprint: `f${quantity}`, name: 'tux', quantity };
 }
 
-const log = fc.array(step, { maxLength: 40 }).map((steps) => steps.map(commandOf));
+const sale = fc.record(
+  {
+    name: fc.constantFrom('tux', 'fox'),
+    quantity: fc.integer({ min: 1, max: 3 }),
+    outcome: fc.constantFrom('sold', ...results),
+    priceCents: fc.constantFrom(0, 999, 2599),
+    note: fc.constantFrom('gift', 'two\nlines'),
+  },
+  { requiredKeys: ['name', 'quantity', 'outcome'] },
+);
+
+/** An entry with new sales, which also repeats some of the sales before them, as a new leader's may. */
+const salesStep = fc.record({
+  kind: fc.constant('sales' as const),
+  sales: fc.array(sale, { maxLength: 4 }),
+  repeated: fc.nat(3),
+});
+
+function logOf(...kinds: fc.Arbitrary<Step | (typeof salesStep extends fc.Arbitrary<infer T> ? T : never)>[]) {
+  return fc.array(fc.oneof(...kinds), { maxLength: 40 }).map((steps) => {
+    const made: RecordedSale[] = [];
+    return steps.map((each): OrderCommand => {
+      if (each.kind !== 'sales') return commandOf(each);
+      const offset = Math.max(0, made.length - each.repeated);
+      for (const { priceCents, ...rest } of each.sales) {
+        const cost = priceCents !== undefined && { costCents: priceCents * rest.quantity };
+        made.push({ key: `sale ${made.length}`, fingerprint: 'f', ...rest, ...cost });
+      }
+      return { kind: 'sales', first: offset + 1, sales: made.slice(offset), version: `1;${made.length}` };
+    });
+  });
+}
+
+const log = fc.oneof(logOf(salesStep), logOf(step), logOf(salesStep, step));
 
 /** An empty entry that is logged before the first sale. It switches the ledger to the current snapshot format. */
 const openSession: OrderCommand = { kind: 'sales', first: 1, sales: [] };
@@ -55,7 +89,10 @@ describe('OrderLedger with any sequence of commands', () => {
 
         expect(numbers).toEqual(numbers.map((_, position) => position));
         expect(ledger.orderCount).toBe(numbers.length);
-        const keys = new Set(commands.flatMap((command) => (command.kind === 'intent' ? [command.key] : [])));
+        const orders = commands.flatMap(
+          (command) => ('sales' in command ? command.sales : 'key' in command ? [command] : []) as { key: string }[],
+        );
+        const keys = new Set(orders.map(({ key }) => key));
         expect(ledger.orderCount + ledger.openCount).toBeLessThanOrEqual(keys.size);
       }),
     );
@@ -72,6 +109,7 @@ describe('OrderLedger with any sequence of commands', () => {
         after.restore(JSON.parse(JSON.stringify(before.snapshot())));
         replay(commands.slice(snapshotAt), after, Math.min(snapshotAt, commands.length) + 1);
 
+        expect(after.ordersFrom(0, Infinity)).toEqual(whole.ordersFrom(0, Infinity));
         expect(after.hash).toBe(whole.hash);
         expect(after.recomputeHash()).toBe(whole.hash);
         expect(after.snapshot()).toEqual(whole.snapshot());
@@ -97,6 +135,24 @@ describe('OrderLedger with any sequence of commands', () => {
 });
 
 describe('OrderLedger with duplicated log entries', () => {
+  it('has one order for each sale that was sold, as the first entry with that sale describes it', () => {
+    fc.assert(
+      fc.property(logOf(salesStep), (commands) => {
+        const firstSeen = new Map<string, RecordedSale>();
+        for (const command of commands)
+          if (command.kind === 'sales')
+            for (const each of command.sales) if (!firstSeen.has(each.key)) firstSeen.set(each.key, each);
+        const sold = [...firstSeen.values()].filter(({ outcome }) => outcome === 'sold');
+
+        const orders = replay(commands).ordersFrom(0, Infinity);
+
+        expect(orders.map(({ name, quantity, note, cost }) => [name, quantity, note, cost])).toEqual(
+          sold.map(({ name, quantity, note, costCents }) => [name, quantity, note, costCents && costCents / 100]),
+        );
+      }),
+    );
+  });
+
   it('places the same orders when the entries for order requests and their outcomes appear again later in the log', () => {
     fc.assert(
       fc.property(

@@ -160,8 +160,8 @@ export class OrderLedger {
     return this.orders.hasOptionalContent;
   }
 
-  get hasCosts(): boolean {
-    return this.orders.hasCosts;
+  get hasComputed(): PlacedOrders['hasComputed'] {
+    return this.orders.hasComputed;
   }
 
   /** The number of unexpired idempotency keys of finished orders. */
@@ -194,7 +194,7 @@ export class OrderLedger {
     return this.soldDigestValue;
   }
 
-  /** A hash of the applied state, except order costs, which earlier releases ignore. Equal states hash equally. */
+  /** A hash of the applied state, except the computed fields of orders, which earlier releases may lack. */
   get hash(): string {
     return this.stateHash.hex;
   }

@@ -1,15 +1,18 @@
-import { optionalContentOf, type OrderContent, toDecimal } from '@toystore/contracts';
+import {
+  type ComputedField,
+  computedOf,
+  optionalContentOf,
+  type OrderContent,
+  type OrderView,
+  toDecimal,
+} from '@toystore/contracts';
 import { OptionalContents } from './optional-contents.js';
 import { OrderBlock, ordersPerBlock } from './order-block.js';
 import type { BlockBytes } from './stored-block.js';
 import { type StoredPrices, UnitPrices } from './unit-prices.js';
 
-/** A placed order, as every replica stores it. */
-export interface PlacedOrder extends OrderContent {
-  readonly number: number;
-  /** Price × quantity at the time of sale, as a decimal, if recorded. The ledger's state hash does not cover it. */
-  readonly cost?: number;
-}
+/** A placed order, as every replica stores it. The ledger's state hash does not cover its computed fields. */
+export type PlacedOrder = Readonly<OrderView>;
 
 /** The complete state of `PlacedOrders`, for snapshots. */
 export interface PlacedContents<Block> {
@@ -36,8 +39,9 @@ export class PlacedOrders {
   private optional = new OptionalContents();
   private prices = new UnitPrices();
 
-  get hasCosts(): boolean {
-    return !this.prices.isEmpty;
+  /** Whether any order has each computed field. */
+  get hasComputed(): Readonly<Record<ComputedField, boolean>> {
+    return { cost: !this.prices.isEmpty };
   }
 
   get hasOptionalContent(): boolean {
@@ -70,9 +74,11 @@ export class PlacedOrders {
     if (block === undefined || position >= block.count || !Number.isInteger(number)) return undefined;
     const { name: product, quantity } = block.at(position);
     const name = this.names[product] as string;
-    const order = { number, name, quantity, ...this.optional.find(number) };
     const priceCents = this.prices.find(name, number);
-    return priceCents === undefined ? order : { ...order, cost: toDecimal(priceCents * quantity) };
+    const computed: { readonly [Field in ComputedField]: OrderView[Field] | undefined } = {
+      cost: priceCents === undefined ? undefined : toDecimal(priceCents * quantity),
+    };
+    return { number, name, quantity, ...this.optional.find(number), ...computedOf(computed) };
   }
 
   /** Returns up to `countMax` orders, starting with order number `first`. */
@@ -99,7 +105,7 @@ export class PlacedOrders {
       sold: this.sold,
       blocks: this.blocks.map((block) => block.written()),
       ...(this.hasOptionalContent && { optional: this.optional.written() }),
-      ...(this.hasCosts && { prices: this.prices.stored() }),
+      ...(!this.prices.isEmpty && { prices: this.prices.stored() }),
     };
   }
 

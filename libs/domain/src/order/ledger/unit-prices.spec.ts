@@ -66,7 +66,7 @@ describe('order costs in OrderLedger', () => {
       ]).snapshot(),
     );
 
-    expect([ledger.hasCosts, ...costsOf(ledger)]).toEqual([false, undefined, undefined]);
+    expect([ledger.hasComputed.cost, ...costsOf(ledger)]).toEqual([false, undefined, undefined]);
   });
 
   it('are stored as a single run-length entry for any number of orders at the same unit price', () => {

@@ -1,0 +1,62 @@
+import { describe, expect, it } from '@jest/globals';
+import { OfflineGroup } from '@quorumkit/leader/internal';
+import { type ComputedField, computedFields, computedOf } from '@toystore/contracts';
+import { PartsInMemory } from '../testing/parts-in-memory.js';
+import type { OrderCommand } from './order-command.js';
+import { OrderStateMachine } from './order-state-machine.js';
+import type { PlacedOrder } from './placed-orders.js';
+
+/** An entry that gives its order every computed field. */
+const command: OrderCommand = {
+  kind: 'sales',
+  first: 1,
+  sales: [{ key: 'k', fingerprint: 'f', name: 'tux', quantity: 3, outcome: 'sold', costCents: 7797 }],
+};
+const expected: Required<Pick<PlacedOrder, ComputedField>> = { cost: 77.97 };
+
+type Copy = (from: OrderStateMachine, group: OfflineGroup<OrderCommand>, to: OrderStateMachine) => unknown;
+
+function throughSnapshot(parts?: PartsInMemory): Copy {
+  return (from, _, to) => to.restore(JSON.parse(JSON.stringify(from.snapshot(parts))), parts);
+}
+
+describe('every computed field of an order', () => {
+  it('has a value in this spec', () => {
+    expect(Object.keys(expected).sort()).toEqual(computedFields.toSorted());
+  });
+
+  it.each<[string, Copy]>([
+    ['a snapshot', throughSnapshot()],
+    ['a snapshot with parts', throughSnapshot(new PartsInMemory())],
+    ['an export', (_, group, to) => OfflineGroup.ofExport(group.export(), to)],
+  ])('is restored from %s, which PlacedOrders.contents writes and replaceBy reads', (_, copy) => {
+    const [machine, restored] = [new OrderStateMachine(), new OrderStateMachine()];
+    const group = OfflineGroup.ofMember({ group: 'orders', term: 1, parts: new Map(), entries: [] } as never, machine);
+    group.apply(command);
+
+    copy(machine, group, restored);
+
+    for (const [state, { ledger }] of Object.entries({ before: machine, restored })) {
+      const missing = computedFields.filter((field) => !ledger.hasComputed[field]);
+      const orders = ledger.ordersFrom(0, Infinity).map((order) => computedOf(order));
+      expect({ state, orders, missing }).toEqual({ state, orders: [expected], missing: [] });
+    }
+  });
+
+  it('is dropped when a snapshot without it is installed', () => {
+    const [machine, earlier] = [new OrderStateMachine(), new OrderStateMachine()];
+    machine.apply({ index: 1, term: 1, time: 0, command });
+    const intent = { kind: 'intent', key: 'k', fingerprint: 'f', name: 'tux', quantity: 3 } as const;
+    earlier.apply({ index: 1, term: 1, time: 0, command: intent });
+    earlier.apply({
+      index: 2,
+      term: 1,
+      time: 0,
+      command: { kind: 'outcomes', outcomes: [{ intent: 1, result: 'sold' }] },
+    });
+
+    machine.restore(earlier.snapshot());
+
+    expect(machine.ledger.findOrder(0)).toEqual({ number: 0, name: 'tux', quantity: 3 });
+  });
+});
