@@ -1,7 +1,7 @@
 export { CatalogAudit, ProductAudit } from './audit/catalog-audit.js';
 export { OrderAudit, SoldProduct } from './audit/order-audit.js';
 export { KnownFrontend, knownFrontendsMax, SettingsAudit } from './audit/settings-audit.js';
-export { addToSoldDigest, emptySoldDigest, type Sale } from './audit/sold-digest.js';
+export { addToSoldDigest, digestIdOfSale, emptySoldDigest, type Sale } from './audit/sold-digest.js';
 export type { ProblemResponse, Unavailable } from './clients/read-response.js';
 export { callDeadlineMsDefault, type CallOptions, CallSender, type Exchanged } from './clients/call-sender.js';
 export { readResult, requireSuccess, UpstreamProblemError } from './clients/read-result.js';

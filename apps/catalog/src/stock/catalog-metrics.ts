@@ -43,7 +43,7 @@ export class CatalogMetrics {
       help: 'Debits whose outcome is stored in case of a retry',
       registers,
       collect() {
-        this.set(ledger.debitsRemembered);
+        this.set(ledger.legacy.size);
       },
     });
     this.fencedBatches = new Counter({

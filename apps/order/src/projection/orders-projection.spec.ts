@@ -24,7 +24,7 @@ function replica() {
   const projection = new OrdersProjection(machine, { ordersCsvPath: path });
   const order = (name: string): void => {
     const entry = { term: 1, time: 1_000 };
-    const intent = machine.ledger.settledThrough + 1;
+    const intent = machine.ledger.legacy.settledThrough + 1;
     machine.apply({
       ...entry,
       index: intent,

@@ -2,14 +2,18 @@ export const emptySoldDigest = '0000000000000000';
 
 /** A sale as the catalog records it, or the corresponding placed order in the order log. */
 export interface Sale {
-  /**
-   * The id of the intent, which is the log entry that earlier releases write for an order before its sale. The current
-   * release writes no intents, and uses the negated sale number instead. Intent ids are positive, so the two cannot
-   * collide.
-   */
+  /** The sale's id in the digest: the result of `digestIdOfSale`, or the log index of an earlier release's intent. */
   intent: number;
   name: string;
   quantity: number;
+}
+
+/**
+ * @internal Returns the id under which a numbered sale enters the digest. It is negative, because the positive ids
+ * belong to the intents that the first release logged. Stored digests contain these ids, so they must not change.
+ */
+export function digestIdOfSale(number: number): number {
+  return -number;
 }
 
 /**

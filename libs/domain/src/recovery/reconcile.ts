@@ -59,7 +59,7 @@ export function reconcile(orders: Orders, stock: Stock): Reconciliation {
 
 /** Settles the orders that an earlier release logged before their sale, as a new leader would. */
 function settleIntents(orders: Orders, stock: Stock): void {
-  const debits = orders.ledger.openIntents().map(({ intent, name, quantity }) => ({ intent, name, quantity }));
+  const debits = orders.ledger.legacy.openIntents().map(({ intent, name, quantity }) => ({ intent, name, quantity }));
   if (debits.length === 0) return;
   // A catalog that is ahead has forgotten these debits. It executes them again, and `alignStock` books the difference.
   stock.ledger.restore({ ...stock.ledger.snapshot(), settledThrough: 0 });

@@ -114,7 +114,7 @@ class Store {
       role: 'leader' as const,
       leader: 'order-1',
       orders: orders.orderCount,
-      openIntents: orders.openCount,
+      openIntents: orders.legacy.openCount,
       hash: orders.hash,
       soldDigest: orders.soldDigest,
       soldByProduct: [...orders.soldByProduct()],

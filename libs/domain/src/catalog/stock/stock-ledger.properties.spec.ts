@@ -98,7 +98,8 @@ describe('StockLedger with any sequence of commands', () => {
         const ledger = new StockLedger();
         commands.forEach((each, offset) => ledger.apply({ index: offset + 1, command: each }));
 
-        for (const debit of ledger.snapshot().debits) expect(debit.intent).toBeGreaterThan(ledger.settledThrough);
+        for (const debit of ledger.snapshot().debits)
+          expect(debit.intent).toBeGreaterThan(ledger.legacy.settledThrough);
       }),
     );
   });

@@ -145,8 +145,8 @@ describe('the settledThrough watermark of StockLedger (highest debit id that nee
 
     debit([], { settledThrough: 4 });
 
-    expect(ledger.debitsRemembered).toBe(1);
-    expect(ledger.settledThrough).toBe(4);
+    expect(ledger.legacy.size).toBe(1);
+    expect(ledger.legacy.settledThrough).toBe(4);
   });
 
   it('prevents a delayed retry of a debit from being executed again after its record was deleted', () => {
@@ -169,7 +169,7 @@ describe('the settledThrough watermark of StockLedger (highest debit id that nee
 
     debit([], { settledThrough: 2 });
 
-    expect(ledger.settledThrough).toBe(9);
+    expect(ledger.legacy.settledThrough).toBe(9);
   });
 });
 
@@ -183,7 +183,7 @@ describe('fencing by leader term in StockLedger', () => {
 
     expect(stale).toEqual({ kind: 'fenced', term: 5 });
     expect(ledger.find('tux')?.current).toBe(10);
-    expect(ledger.settledThrough).toBe(0);
+    expect(ledger.legacy.settledThrough).toBe(0);
   });
 
   it('still rejects a lower term after a restore from a snapshot', () => {

@@ -1,7 +1,14 @@
-import { addToSoldDigest, emptySoldDigest, type SaleResult, unreachable } from '@toystore/contracts';
+import {
+  addToSoldDigest,
+  digestIdOfSale,
+  emptySoldDigest,
+  type OrderContent,
+  type SaleResult,
+  unreachable,
+} from '@toystore/contracts';
 import { planImport } from './plan-import.js';
 import { SimilarNames } from './similar-names.js';
-import { DebitMemory, type DebitRecord } from './debit-memory.js';
+import { DebitMemory, type DebitRecord } from './legacy/debit-memory.js';
 import { invariant } from './invariant.js';
 import {
   adjust,
@@ -20,7 +27,6 @@ import type {
   CorrectCommand,
   CorrectionVerdict,
   DebitCommand,
-  DebitReply,
   DeliverCommand,
   ImportCommand,
   ImportOutcome,
@@ -28,7 +34,6 @@ import type {
   RestockCommand,
   SalesCommand,
   SessionCommand,
-  StockDebit,
   StockEntry,
   StockResult,
 } from './stock-command.js';
@@ -58,19 +63,15 @@ export interface StockSnapshot {
   readonly hasDeliveries?: true;
 }
 
-/**
- * The catalog's state: the stock of every product, and which debits were executed. The state depends only on the log.
- *
- * A debit deducts an order's quantity from the stock. It is executed once per id (`intent`), even if it is repeated,
- * delayed or sent by two leaders. Every repetition receives the recorded outcome.
- */
+/** The catalog's state: the stock of every product, and its recent sales. The state depends only on the log. */
 export class StockLedger {
+  /** Applies the entries with which the first release deducted stock. */
+  readonly legacy: DebitMemory = new DebitMemory((order, digestId) => this.execute(order, digestId));
   /** A `Map` preserves the order of the stock file, which is the order in which the catalog lists products. */
   private readonly products = new Map<string, ProductFigures>();
   /** The stock counters of removed products, kept because their orders still exist. Disjoint from `products`. */
   private readonly removed = new Map<string, ProductFigures>();
   private readonly similarNames = new SimilarNames();
-  private readonly debits = new DebitMemory();
   private readonly sessions = new SalesSessions();
   private loaded = false;
   private hasCorrections = false;
@@ -143,14 +144,6 @@ export class StockLedger {
     return this.highestTerm;
   }
 
-  get settledThrough(): number {
-    return this.debits.settledThrough;
-  }
-
-  get debitsRemembered(): number {
-    return this.debits.size;
-  }
-
   get soldDebits(): number {
     return this.soldCount;
   }
@@ -206,11 +199,11 @@ export class StockLedger {
       sequence: this.lastIndex,
       loaded: this.loaded,
       term: this.highestTerm,
-      settledThrough: this.debits.settledThrough,
+      settledThrough: this.legacy.settledThrough,
       soldDebits: this.soldCount,
       soldDigest: this.digest,
       products: this.list(),
-      debits: this.debits.values(),
+      debits: this.legacy.values(),
       ...(this.longestLease !== undefined && { longestLeaseMs: this.longestLease }),
       ...(till && { till, openCosts: this.sessions.openCosts() }),
       ...(this.hasCorrections && { removed: this.listRemoved() }),
@@ -237,7 +230,7 @@ export class StockLedger {
     this.hasDeliveries = stored.hasDeliveries === true;
     this.removed.clear();
     for (const product of stored.removed ?? []) this.removed.set(product.name, checked(product));
-    this.debits.restore(stored.settledThrough, stored.debits);
+    this.legacy.restore(stored.settledThrough, stored.debits);
     this.sessions.restore(stored.till, stored.openCosts);
   }
 
@@ -305,8 +298,7 @@ export class StockLedger {
     // Deduplication by debit id is what prevents double sales. This term check only stops a deposed leader early.
     if (command.term < this.highestTerm) return { kind: 'fenced', term: this.highestTerm };
     this.highestTerm = command.term;
-    this.debits.settleThrough(command.settledThrough);
-    return { kind: 'debited', answers: command.debits.map((debit) => this.executeOnce(debit)) };
+    return { kind: 'debited', answers: this.legacy.apply(command) };
   }
 
   private openSession({ term }: SessionCommand): StockResult {
@@ -323,37 +315,22 @@ export class StockLedger {
       const number = first + offset;
       const known = this.sessions.resultOf(number);
       if (known !== undefined) return known;
-      // `execute` expects the id of an order log entry (`intent`), but this order is logged only after its sale. The
-      // negated sale number serves as the id, and cannot collide with real ids, which are positive.
-      const { outcome, costCents } = this.execute({ intent: -number, name: order.name, quantity: order.quantity });
-      const result = outcome === 'sold' ? { outcome, costCents } : { outcome };
+      const result = this.execute(order, digestIdOfSale(number));
       this.sessions.record({ ...order, ...result });
       return result;
     });
     return { kind: 'sold', outcomes: results.map(({ outcome }) => outcome), results };
   }
 
-  private executeOnce(debit: StockDebit): DebitReply {
-    const ruling = this.debits.rule(debit);
-    switch (ruling.kind) {
-      case 'execute':
-        return this.debits.record(this.execute(debit));
-      case 'answer':
-        return ruling.answer;
-      default:
-        return unreachable(ruling);
-    }
-  }
-
-  private execute({ intent, name, quantity }: StockDebit): DebitRecord {
+  private execute({ name, quantity }: Pick<OrderContent, 'name' | 'quantity'>, digestId: number): SaleResult {
     const product = this.products.get(name);
-    if (product === undefined) return { intent, name, quantity, outcome: 'unknown_product', costCents: 0 };
+    if (product === undefined) return { outcome: 'unknown_product' };
     const rest = sell(product, quantity, this.lastIndex);
-    if (rest === undefined) return { intent, name, quantity, outcome: 'insufficient_stock', costCents: 0 };
+    if (rest === undefined) return { outcome: 'insufficient_stock' };
     this.products.set(name, rest);
     this.soldCount += 1;
-    this.digest = addToSoldDigest(this.digest, { intent, name, quantity });
-    return { intent, name, quantity, outcome: 'sold', costCents: product.priceCents * quantity };
+    this.digest = addToSoldDigest(this.digest, { intent: digestId, name, quantity });
+    return { outcome: 'sold', costCents: product.priceCents * quantity };
   }
 
   private restock({ names, level }: RestockCommand): readonly string[] {

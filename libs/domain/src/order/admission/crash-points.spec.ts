@@ -61,7 +61,7 @@ async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: Ord
   const result = await shop(group, request);
   await until(() => {
     group.catchUp();
-    return group.replicas.every(({ machine }) => machine.ledger.openCount === 0);
+    return group.replicas.every(({ machine }) => machine.ledger.legacy.openCount === 0);
   }, 'all intents have ended');
 
   expect(result).toMatchObject({ kind: 'placed', orderNumber: 0 });
@@ -177,7 +177,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
     group.leaveIntent(tuxOrder);
     await group.elect(one);
     const result = one.place(tuxOrder);
-    await until(() => one.machine.ledger.openCount === 1, 'the intent is open');
+    await until(() => one.machine.ledger.legacy.openCount === 1, 'the intent is open');
 
     // Make `two` the leader without notifying `one`, which keeps serving and still has a catalog call in flight.
     group.term += 1;

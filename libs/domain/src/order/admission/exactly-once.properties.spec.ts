@@ -112,7 +112,7 @@ async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[],
     await until(() => {
       group.catchUp();
       const isRecorded = group.leader?.service.leadership.unrecordedCount === 0;
-      return isRecorded && group.replicas.every(({ machine }) => machine.ledger.openCount === 0);
+      return isRecorded && group.replicas.every(({ machine }) => machine.ledger.legacy.openCount === 0);
     }, 'all orders have ended');
 
     for (const [position, each] of orders.entries()) {

@@ -11,8 +11,7 @@ import {
 } from '@toystore/contracts';
 import type { CatalogReachability } from '../batching/catalog-reachability.js';
 import { fingerprintOf } from '../ledger/hashed-facts.js';
-import type { Settlement } from '../ledger/order-command.js';
-import type { KeyLookup } from '../ledger/order-ledger.js';
+import type { KeyLookup, Settlement } from '../ledger/order-command.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 import type { Leadership } from '../batching/leadership.js';
 import type { SalesBatcher } from '../batching/sales-batcher.js';
@@ -153,7 +152,7 @@ export class PlaceOrder {
   /** Returns a rejection if a limit is reached, or undefined if there is room for one more order. */
   private overload(): PlaceOrderResult | undefined {
     const { machine, leadership } = this.ports;
-    const count = machine.ledger.openCount + leadership.unrecordedCount;
+    const count = machine.ledger.legacy.openCount + leadership.unrecordedCount;
     if (count >= this.options.pendingOrdersMax)
       return overloaded(`${count} orders are waiting for the catalog, which is the limit`);
     return this.keyBudget.takesOneMore(performance.now()) ? undefined : keyMemoryFull;

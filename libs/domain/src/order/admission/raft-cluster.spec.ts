@@ -98,7 +98,7 @@ describe('three order replicas with real Raft elections and logs', () => {
       await Promise.all([shopAll(), kill()]);
       await until(() => {
         const ledgers = cluster.members.map(({ stateMachine }) => stateMachine.ledger);
-        return ledgers.every((ledger) => ledger.openCount === 0 && ledger.orderCount === numbers.size);
+        return ledgers.every((ledger) => ledger.legacy.openCount === 0 && ledger.orderCount === numbers.size);
       }, 'all replicas have everything');
     } finally {
       isOver = true;

@@ -77,7 +77,7 @@ describe('orders that an earlier release has logged but not yet debited from the
 
     expect(await shop(group, orderOf('old'))).toMatchObject({ kind: 'placed' });
     expect(await shop(group, orderOf('new'))).toMatchObject({ kind: 'placed' });
-    expect(one.machine.ledger.openIntents()).toMatchObject([{ key: 'strange' }]);
+    expect(one.machine.ledger.legacy.openIntents()).toMatchObject([{ key: 'strange' }]);
   });
 });
 

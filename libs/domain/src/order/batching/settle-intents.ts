@@ -1,4 +1,4 @@
-import type { IntentOutcome, OutcomesCommand } from '../ledger/order-command.js';
+import type { IntentOutcome, OutcomesCommand } from '../ledger/legacy/intent-commands.js';
 import type { CatalogCall, LeaderTerm } from './leader-term.js';
 
 /**
@@ -10,9 +10,9 @@ import type { CatalogCall, LeaderTerm } from './leader-term.js';
  */
 export async function settleIntents(term: LeaderTerm): Promise<void> {
   const { ledger, options, logger } = term.ports;
-  if (ledger.openCount > 0)
-    logger.log(`Term ${term.number} begins with ${ledger.openCount} open intents; they are rolled forward.`);
-  while (ledger.openCount > 0 && !term.isOver) {
+  if (ledger.legacy.openCount > 0)
+    logger.log(`Term ${term.number} begins with ${ledger.legacy.openCount} open intents; they are rolled forward.`);
+  while (ledger.legacy.openCount > 0 && !term.isOver) {
     const command = await term.call((call) => debitOldest(term, call), options.timeoutMs);
     if (command === false) await term.pause();
     else await term.commit(command, `${command.outcomes.length} outcomes`);
@@ -21,11 +21,11 @@ export async function settleIntents(term: LeaderTerm): Promise<void> {
 
 async function debitOldest(term: LeaderTerm, call: CatalogCall): Promise<OutcomesCommand | false> {
   const { catalog, ledger, options, logger } = term.ports;
-  const debits = ledger
+  const debits = ledger.legacy
     .openIntents()
     .slice(0, options.batchMax)
     .map(({ intent, name, quantity }) => ({ intent, name, quantity }));
-  const reply = await catalog.debit({ term: term.number, settledThrough: ledger.settledThrough, debits }, call);
+  const reply = await catalog.debit({ term: term.number, settledThrough: ledger.legacy.settledThrough, debits }, call);
   if (reply.kind !== 'results') return term.rejected(reply);
 
   const outcomes: IntentOutcome[] = [];

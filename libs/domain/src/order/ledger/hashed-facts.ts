@@ -1,6 +1,5 @@
 import { optionalContentOf, type OrderContent } from '@toystore/contracts';
 import type { FinishedKey } from './key-memory.js';
-import type { OpenIntent } from './open-intents.js';
 import type { Settlement } from './order-command.js';
 import type { PlacedOrder } from './placed-orders.js';
 import { hash64 } from './state-hash.js';
@@ -18,10 +17,6 @@ export function fingerprintOf(order: OrderContent): string {
 
 export function factOfOrder(order: PlacedOrder): string {
   return `order|${order.number}|${order.name}|${order.quantity}${optionalFact(order)}`;
-}
-
-export function factOfIntent({ intent, key, fingerprint, name, quantity }: OpenIntent): string {
-  return `open|${intent}|${name}|${quantity}|${fingerprint}|${key}`;
 }
 
 export function factOfKey({ key, fingerprint, settlement, finishedAt }: FinishedKey): string {

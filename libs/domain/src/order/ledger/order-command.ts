@@ -1,35 +1,12 @@
 import type { KeyedOrder } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
+import type { IntentCommand, IntentResult, OutcomesCommand } from './legacy/intent-commands.js';
 
 /**
  * The commands of the replicated order log. Later releases read the same entries, so fields may be added but never
  * renamed.
  */
 export type OrderCommand = SalesCommand | VersionCommand | IntentCommand | OutcomesCommand;
-
-/**
- * An order that was logged before the catalog was asked to deduct its stock. Only earlier releases write this command.
- * The index of its log entry (the intent id) identifies the deduction at the catalog.
- */
-export interface IntentCommand extends KeyedOrder {
-  readonly kind: 'intent';
-}
-
-/** The outcomes that the catalog returned for one batch of orders that were logged as `IntentCommand`s. */
-export interface OutcomesCommand {
-  readonly kind: 'outcomes';
-  readonly outcomes: readonly IntentOutcome[];
-  /**
-   * The version of the catalog's data after these outcomes, as `<epoch>;<sequence>`: the term in which the catalog
-   * began to serve, and an index in its log. It is absent in entries from earlier releases.
-   */
-  readonly version?: string | undefined;
-}
-
-export interface IntentOutcome {
-  readonly intent: number;
-  readonly result: DebitOutcome;
-}
 
 /**
  * Records orders that the catalog has already processed. The catalog numbered these sales consecutively from `first`.
@@ -62,14 +39,36 @@ export type Settlement =
   | { readonly kind: 'refused'; readonly reason: RejectionReason };
 
 /** The result of applying a command, which is returned to the replica that proposed it. */
-export type OrderCommandResult =
-  | { readonly kind: 'opened'; readonly intent: number }
-  /** An identical order with this idempotency key is pending under the id `intent`. The caller waits for it. */
-  | { readonly kind: 'joined'; readonly intent: number }
+export type OrderCommandResult = { readonly kind: 'settled'; readonly count: number } | IntentResult;
+
+/** An order that received its outcome in the applied entry. */
+export interface SettledOrder {
+  /** The id under which the order's sale enters the digest of sales. */
+  readonly digestId: number;
+  readonly key: string;
+  readonly fingerprint: string;
+  readonly settlement: Settlement;
+}
+
+export interface Applied {
+  readonly result: OrderCommandResult;
+  readonly settled: readonly SettledOrder[];
+}
+
+/** What an entry says about all the orders that it settles. */
+export interface SettlementFacts {
+  /** The entry's log time. */
+  readonly time: number;
+  /** The catalog's version after these orders. */
+  readonly version: string | undefined;
+}
+
+export type KeyLookup =
+  | { readonly kind: 'unknown' }
+  /** An earlier release has logged the order as an intent, which has no outcome yet. */
+  | { readonly kind: 'open'; readonly intent: number }
   | { readonly kind: 'finished'; readonly settlement: Settlement }
-  /** The key was already used for a different order. */
-  | { readonly kind: 'conflict' }
-  | { readonly kind: 'settled'; readonly count: number };
+  | { readonly kind: 'conflict' };
 
 /**
  * The part of a committed entry that the ledger depends on. `time` is the log time in ms since the Unix epoch, which

@@ -81,8 +81,8 @@ describe('OrderLedger with any sequence of commands', () => {
         const settled = new Map<number, string>();
         commands.forEach((command, offset) => {
           for (const each of ledger.apply({ index: offset + 1, time: offset, command }).settled) {
-            expect(settled.has(each.intent)).toBe(false);
-            settled.set(each.intent, each.settlement.kind);
+            expect(settled.has(each.digestId)).toBe(false);
+            settled.set(each.digestId, each.settlement.kind);
             if (each.settlement.kind === 'placed') numbers.push(each.settlement.number);
           }
         });
@@ -93,7 +93,7 @@ describe('OrderLedger with any sequence of commands', () => {
           (command) => ('sales' in command ? command.sales : 'key' in command ? [command] : []) as { key: string }[],
         );
         const keys = new Set(orders.map(({ key }) => key));
-        expect(ledger.orderCount + ledger.openCount).toBeLessThanOrEqual(keys.size);
+        expect(ledger.orderCount + ledger.legacy.openCount).toBeLessThanOrEqual(keys.size);
       }),
     );
   });
@@ -124,9 +124,9 @@ describe('OrderLedger with any sequence of commands', () => {
         let before = 0;
         commands.forEach((command, offset) => {
           ledger.apply({ index: offset + 1, time: offset, command });
-          const watermark = ledger.settledThrough;
+          const watermark = ledger.legacy.settledThrough;
           expect(watermark).toBeGreaterThanOrEqual(before);
-          for (const open of ledger.openIntents()) expect(open.intent).toBeGreaterThan(watermark);
+          for (const open of ledger.legacy.openIntents()) expect(open.intent).toBeGreaterThan(watermark);
           before = watermark;
         });
       }),
@@ -193,7 +193,7 @@ describe('OrderLedger with duplicated log entries', () => {
           const placed = keys.filter((key) => wanted(key) === 'sold');
           const names = ledger.ordersFrom(0, 100).map((order) => order.name);
           expect([...names].sort()).toEqual([...placed].sort());
-          expect(ledger.openCount).toBe(0);
+          expect(ledger.legacy.openCount).toBe(0);
         },
       ),
     );

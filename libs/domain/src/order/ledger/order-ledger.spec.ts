@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { addToSoldDigest, emptySoldDigest } from '@toystore/contracts';
-import type { DebitOutcome, OrderCommand } from './order-command.js';
-import { type Applied, OrderLedger } from './order-ledger.js';
+import type { Applied, DebitOutcome, OrderCommand } from './order-command.js';
+import { OrderLedger } from './order-ledger.js';
 
 const hourMs = 3_600_000;
 
@@ -30,7 +30,7 @@ describe('OrderLedger applying an intent (a logged order request that awaits its
     const result = intent('a');
 
     expect(result).toEqual({ kind: 'opened', intent: 5 });
-    expect(ledger.openIntents()[0]).toMatchObject({ key: 'a', name: 'tux', quantity: 1 });
+    expect(ledger.legacy.openIntents()[0]).toMatchObject({ key: 'a', name: 'tux', quantity: 1 });
   });
 
   it('returns the id of the pending request, and opens no second one, when its idempotency key is repeated', () => {
@@ -40,7 +40,7 @@ describe('OrderLedger applying an intent (a logged order request that awaits its
     const second = intent('a');
 
     expect(second).toEqual({ kind: 'joined', intent: 1 });
-    expect(ledger.openCount).toBe(1);
+    expect(ledger.legacy.openCount).toBe(1);
   });
 
   it('returns the original outcome when the idempotency key of a finished request is repeated', () => {
@@ -51,7 +51,7 @@ describe('OrderLedger applying an intent (a logged order request that awaits its
     const second = intent('a');
 
     expect(second).toEqual({ kind: 'finished', settlement: { kind: 'placed', number: 0 } });
-    expect(ledger.openCount).toBe(0);
+    expect(ledger.legacy.openCount).toBe(0);
   });
 
   it.each([
@@ -68,7 +68,7 @@ describe('OrderLedger applying an intent (a logged order request that awaits its
 
       expect(second).toEqual({ kind: 'conflict' });
       expect(ledger.lookup('a', 'tux/2')).toEqual({ kind: 'conflict' });
-      expect(ledger.openCount).toBe(finish ? 0 : 1);
+      expect(ledger.legacy.openCount).toBe(finish ? 0 : 1);
     },
   );
 });
@@ -112,7 +112,7 @@ describe('OrderLedger applying the outcome of an order request', () => {
     const placed = outcome(2, 'sold');
 
     expect(placed.settled).toEqual([
-      { intent: 2, key: 'b', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 0 } },
+      { digestId: 2, key: 'b', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 0 } },
     ]);
     expect(ledger.orderCount).toBe(1);
   });
@@ -158,9 +158,9 @@ describe('OrderLedger.settledThrough (the log index up to which every order requ
 
     outcome(2);
 
-    expect(ledger.settledThrough).toBe(0);
+    expect(ledger.legacy.settledThrough).toBe(0);
     outcome(1);
-    expect(ledger.settledThrough).toBe(2);
+    expect(ledger.legacy.settledThrough).toBe(2);
   });
 
   it('is the index of the last applied entry when no order request is pending', () => {
@@ -169,7 +169,7 @@ describe('OrderLedger.settledThrough (the log index up to which every order requ
 
     outcome(1);
 
-    expect(ledger.settledThrough).toBe(2);
+    expect(ledger.legacy.settledThrough).toBe(2);
   });
 });
 
@@ -237,9 +237,9 @@ describe('OrderLedger applying a batch of sales', () => {
     });
 
     expect(settled).toEqual([
-      { intent: -1, key: 'a', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 0, version: '3;41' } },
-      { intent: -2, key: 'b', fingerprint: 'tux/1', settlement: { kind: 'refused', reason: 'insufficient_stock' } },
-      { intent: -3, key: 'c', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 1, version: '3;41' } },
+      { digestId: -1, key: 'a', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 0, version: '3;41' } },
+      { digestId: -2, key: 'b', fingerprint: 'tux/1', settlement: { kind: 'refused', reason: 'insufficient_stock' } },
+      { digestId: -3, key: 'c', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 1, version: '3;41' } },
     ]);
     expect(ledger.lookup('c', 'tux/1')).toEqual({ kind: 'finished', settlement: settled[2]?.settlement });
     expect([ledger.orderCount, ledger.salesThrough]).toEqual([2, 3]);
@@ -296,7 +296,7 @@ describe('OrderLedger snapshots', () => {
 
     expect(copy.hash).toBe(ledger.hash);
     expect(copy.snapshot()).toEqual(ledger.snapshot());
-    expect(copy.settledThrough).toBe(0);
+    expect(copy.legacy.settledThrough).toBe(0);
     expect(copy.lookup('b', 'fox/2')).toEqual({ kind: 'finished', settlement: { kind: 'placed', number: 0 } });
     expect(copy.lookup('c', 'unicorn/1')).toMatchObject({ settlement: { reason: 'unknown_product' } });
   });

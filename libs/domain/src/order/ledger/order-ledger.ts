@@ -1,20 +1,19 @@
 import type { SnapshotParts } from '@quorumkit/leader';
-import { addToSoldDigest, emptySoldDigest, keyedOrderOf, unreachable } from '@toystore/contracts';
-import { decodeFirstFormat, encodeFirstFormat, type FirstFormat } from './first-snapshot-format.js';
-import { factOfIntent, factOfKey, factOfOrder } from './hashed-facts.js';
+import { addToSoldDigest, digestIdOfSale, emptySoldDigest, unreachable } from '@toystore/contracts';
+import { factOfKey, factOfOrder } from './hashed-facts.js';
 import { invariant } from './invariant.js';
 import { KeyMemory } from './key-memory.js';
-import { type OpenIntent, OpenIntents } from './open-intents.js';
+import { LegacyOrders } from './legacy/legacy-orders.js';
 import type {
-  DebitOutcome,
-  IntentCommand,
-  IntentOutcome,
+  Applied,
+  KeyLookup,
   OrderCommand,
-  OrderCommandResult,
   OrderEntry,
   RecordedSale,
   SalesCommand,
+  SettledOrder,
   Settlement,
+  SettlementFacts,
 } from './order-command.js';
 import { decodeSnapshot, encodeSnapshot } from './order-snapshot.js';
 import { type PlacedOrder, PlacedOrders } from './placed-orders.js';
@@ -35,48 +34,14 @@ const keysExpiredPerEntryMax = 16;
 /** How many more expired idempotency keys may be deleted for each sale in the log entry that is being applied. */
 const keysExpiredPerSaleMax = 2;
 
-export type KeyLookup =
-  | { readonly kind: 'unknown' }
-  | { readonly kind: 'open'; readonly intent: number }
-  | { readonly kind: 'finished'; readonly settlement: Settlement }
-  | { readonly kind: 'conflict' };
-
-/** When the catalog's response to an order was applied (on the log's clock), and the catalog version in it. */
-interface SettledAt {
-  readonly time: number;
-  readonly version: string | undefined;
-}
-
-/** An order whose outcome is being applied. `costCents` can be set only if it comes from a `sales` log entry. */
-type EndingOrder = OpenIntent & Pick<RecordedSale, 'costCents'>;
-
-/** An order that received its outcome in the applied entry. */
-export interface SettledIntent {
-  /**
-   * The id of the order's intent, which is the log entry that earlier releases write before a sale. The current release
-   * writes no intents, so its orders use their negated sale number instead.
-   */
-  readonly intent: number;
-  readonly key: string;
-  readonly fingerprint: string;
-  readonly settlement: Settlement;
-}
-
-export interface Applied {
-  readonly result: OrderCommandResult;
-  readonly settled: readonly SettledIntent[];
-}
-
 /**
- * The state that the order group replicates: the placed orders, the used idempotency keys and the open intents (orders
- * logged before their sale). It depends only on the log, so replicas that have applied the same entries are equal.
- *
- * An intent is settled once: the first outcome that is applied for it counts, and later ones change nothing. The
- * catalog also executes each intent id only once, so it is harmless if two leaders settle the same intent.
+ * The state that the order group replicates: the placed orders and the used idempotency keys. It depends only on the
+ * log, so replicas that have applied the same entries are equal.
  */
 export class OrderLedger {
+  /** Opens the entries and snapshots of the first release. */
+  readonly legacy: LegacyOrders;
   private readonly orders = new PlacedOrders();
-  private readonly intents = new OpenIntents();
   private readonly keys: KeyMemory;
   private stateHash = new StateHash();
   private soldDigestValue = emptySoldDigest;
@@ -89,6 +54,15 @@ export class OrderLedger {
    */
   constructor(retentionMs: number = keyRetentionMs) {
     this.keys = new KeyMemory(retentionMs);
+    this.legacy = new LegacyOrders({
+      orders: this.orders,
+      keys: this.keys,
+      stateHash: () => this.stateHash,
+      lastIndex: () => this.lastIndex,
+      recomputeHash: () => this.recomputeHash(),
+      lookup: (key, fingerprint) => this.lookup(key, fingerprint),
+      end: (sale, digestId, facts) => this.end(sale, digestId, facts),
+    });
   }
 
   apply(entry: OrderEntry): Applied {
@@ -96,29 +70,23 @@ export class OrderLedger {
     this.lastIndex = entry.index;
     for (const key of this.keys.expire(entry.time, keysExpiredBy(entry.command))) this.stateHash.remove(factOfKey(key));
     switch (entry.command.kind) {
-      case 'intent':
-        return { result: this.openIntent(entry.index, entry.command), settled: [] };
-      case 'outcomes': {
-        const { outcomes, version } = entry.command;
-        const settled = outcomes.flatMap((outcome) => this.settle(outcome, { time: entry.time, version }));
-        return { result: { kind: 'settled', count: settled.length }, settled };
-      }
       case 'sales': {
         const settled = this.recordSales(entry.command, entry.time);
         return { result: { kind: 'settled', count: settled.length }, settled };
       }
       case 'version':
         return { result: { kind: 'settled', count: 0 }, settled: [] };
+      case 'intent':
+      case 'outcomes':
+        return this.legacy.apply(entry.command, entry);
       default:
         return unreachable(entry.command);
     }
   }
 
   lookup(key: string, fingerprint: string): KeyLookup {
-    const open = this.intents.findByKey(key);
-    if (open !== undefined) {
-      return open.fingerprint === fingerprint ? { kind: 'open', intent: open.intent } : { kind: 'conflict' };
-    }
+    const open = this.legacy.lookup(key, fingerprint);
+    if (open !== undefined) return open;
     const finished = this.keys.find(key);
     if (finished === undefined) return { kind: 'unknown' };
     return finished.fingerprint === fingerprint
@@ -127,29 +95,11 @@ export class OrderLedger {
   }
 
   /**
-   * Earlier releases log an order as an intent before deducting its stock. Every intent up to this id has an outcome,
-   * and new ones get higher ids, so the catalog may delete its records up to this id.
-   */
-  get settledThrough(): number {
-    const oldest = this.intents.oldest();
-    return oldest === undefined ? this.lastIndex : oldest.intent - 1;
-  }
-
-  /**
    * The catalog numbers its sales, and the ledger contains all of them up to this number. It is undefined until the
    * first `sales` log entry is applied. From then on, every member supports such entries.
    */
   get salesThrough(): number | undefined {
     return this.lastSale;
-  }
-
-  /** Returns the orders that were logged before their sale and have no outcome yet, oldest first. */
-  openIntents(): readonly OpenIntent[] {
-    return [...this.intents.values()];
-  }
-
-  get openCount(): number {
-    return this.intents.count;
   }
 
   get orderCount(): number {
@@ -187,7 +137,7 @@ export class OrderLedger {
   }
 
   /**
-   * A digest of the intent id, product name and quantity of every placed order. When no order is in flight, it equals
+   * A digest of the sale's id, product name and quantity of every placed order. When no order is in flight, it equals
    * the catalog's digest of its sales.
    */
   get soldDigest(): string {
@@ -205,26 +155,19 @@ export class OrderLedger {
    */
   snapshot(parts?: SnapshotParts): unknown {
     const { lastIndex, soldDigest, hash, lastSale: salesThrough, orders, keys } = this;
-    const common = { lastIndex, soldDigest, hash, open: this.openIntents() };
-    return salesThrough === undefined
-      ? encodeFirstFormat({
-          ...common,
-          salesThrough,
-          orders: orders.slice(0, orders.count),
-          finished: [...keys.values()],
-        })
-      : encodeSnapshot({ ...common, salesThrough, orders: orders.contents(), keys: keys.contents() }, parts);
+    const common = { lastIndex, soldDigest, hash, open: this.legacy.openIntents() };
+    if (salesThrough === undefined) return this.legacy.snapshotInFirstFormat(common);
+    return encodeSnapshot({ ...common, salesThrough, orders: orders.contents(), keys: keys.contents() }, parts);
   }
 
   restore(stored: unknown, parts?: SnapshotParts): void {
     const state = decodeSnapshot(stored, parts);
-    this.intents.clear();
-    for (const intent of state.open) this.intents.open(intent);
+    this.legacy.restoreIntents(state.open);
     this.lastIndex = state.lastIndex;
     this.lastSale = state.salesThrough;
     this.soldDigestValue = state.soldDigest;
     this.stateHash = new StateHash(state.hash);
-    if ('finished' in state) return this.restoreFirstFormat(state);
+    if ('finished' in state) return this.legacy.restoreFirstFormat(state);
     this.orders.replaceBy(state.orders);
     this.keys.replaceBy(state.keys);
   }
@@ -234,82 +177,48 @@ export class OrderLedger {
     const hash = new StateHash();
     for (let number = 0; number < this.orderCount; number++)
       hash.add(factOfOrder(this.findOrder(number) as PlacedOrder));
-    for (const intent of this.intents.values()) hash.add(factOfIntent(intent));
+    for (const fact of this.legacy.hashedFacts()) hash.add(fact);
     for (const key of this.keys.values()) hash.add(factOfKey(key));
     return hash.hex;
-  }
-
-  private restoreFirstFormat(stored: FirstFormat): void {
-    const { orders, finished } = decodeFirstFormat(stored);
-    this.orders.clear();
-    this.keys.clear();
-    for (const order of orders) this.orders.place(order);
-    for (const key of finished) this.keys.remember(key);
-    const hash = this.recomputeHash();
-    invariant(hash === stored.hash, `the restored state hashes to ${hash}, its snapshot says ${stored.hash}`);
-  }
-
-  private openIntent(index: number, command: IntentCommand): OrderCommandResult {
-    const known = this.lookup(command.key, command.fingerprint);
-    switch (known.kind) {
-      case 'unknown': {
-        const intent: OpenIntent = { intent: index, ...keyedOrderOf(command) };
-        this.intents.open(intent);
-        this.stateHash.add(factOfIntent(intent));
-        return { kind: 'opened', intent: index };
-      }
-      case 'open':
-        return { kind: 'joined', intent: known.intent };
-      case 'finished':
-      case 'conflict':
-        return known;
-      default:
-        return unreachable(known);
-    }
-  }
-
-  private settle(outcome: IntentOutcome, { time, version }: SettledAt): readonly SettledIntent[] {
-    const intent = this.intents.close(outcome.intent);
-    if (intent === undefined) return [];
-    this.stateHash.remove(factOfIntent(intent));
-    return [this.end(intent, outcome.result, { time, version })];
   }
 
   /**
    * Applies the sales that are not recorded yet. A leader that does not know whether an entry was committed proposes
    * its sales again, and each sale must count only once.
    */
-  private recordSales({ first, sales, version }: SalesCommand, time: number): readonly SettledIntent[] {
+  private recordSales({ first, sales, version }: SalesCommand, time: number): readonly SettledOrder[] {
     const next = this.lastSale === undefined ? first : Math.max(first, this.lastSale + 1);
+    const facts: SettlementFacts = { time, version };
     const settled = sales
       .slice(next - first)
-      .map((sale, offset) => this.end({ intent: -(next + offset), ...sale }, sale.outcome, { time, version }));
+      .map((sale, offset) => this.end(sale, digestIdOfSale(next + offset), facts));
     this.lastSale = next + settled.length - 1;
     return settled;
   }
 
-  private end(order: EndingOrder, outcome: DebitOutcome, { time, version }: SettledAt): SettledIntent {
-    const { intent, key, fingerprint } = order;
-    const settlement = this.settlementOf(order, outcome, version);
-    const record = { key, fingerprint, settlement, finishedAt: time };
+  private end(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder {
+    const { key, fingerprint } = sale;
+    const settlement = this.settlementOf(sale, digestId, facts);
+    const record = { key, fingerprint, settlement, finishedAt: facts.time };
     this.keys.remember(record);
     this.stateHash.add(factOfKey(record));
-    return { intent, key, fingerprint, settlement };
+    return { digestId, key, fingerprint, settlement };
   }
 
-  private settlementOf(order: EndingOrder, result: DebitOutcome, version: string | undefined): Settlement {
-    switch (result) {
+  private settlementOf(sale: RecordedSale, digestId: number, { version }: SettlementFacts): Settlement {
+    const { outcome, name, quantity } = sale;
+    switch (outcome) {
       case 'sold': {
-        const number = this.orders.place(order);
-        this.stateHash.add(factOfOrder({ number, ...order }));
-        this.soldDigestValue = addToSoldDigest(this.soldDigestValue, order);
+        const number = this.orders.place(sale);
+        this.stateHash.add(factOfOrder({ number, ...sale }));
+        this.soldDigestValue = addToSoldDigest(this.soldDigestValue, { intent: digestId, name, quantity });
         return version === undefined ? { kind: 'placed', number } : { kind: 'placed', number, version };
       }
       case 'insufficient_stock':
       case 'unknown_product':
-        return { kind: 'refused', reason: result };
+        return { kind: 'refused', reason: outcome };
       default:
-        return unreachable(result);
+        return unreachable(outcome);
     }
   }
 }

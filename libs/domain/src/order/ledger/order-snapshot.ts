@@ -1,8 +1,8 @@
 import type { SnapshotParts } from '@quorumkit/leader';
-import type { FirstFormat } from './first-snapshot-format.js';
+import type { FirstFormat } from './legacy/first-snapshot-format.js';
 import { invariant } from './invariant.js';
 import type { KeyContents } from './key-memory.js';
-import type { OpenIntent } from './open-intents.js';
+import type { OpenIntent } from './legacy/open-intents.js';
 import type { PlacedContents } from './placed-orders.js';
 import { type BlockBytes, loadBlock, storeBlock, type StoredBlock } from './stored-block.js';
 

@@ -1,12 +1,12 @@
 import { type CommittedEntry, ReplicatedStateMachine, type SnapshotParts, type StateMachine } from '@quorumkit/leader';
 import { logVersionFor, logVersionMax } from '@toystore/contracts';
 import { type Observable, Subject } from 'rxjs';
-import type { OrderCommand, OrderCommandResult } from './order-command.js';
-import { OrderLedger, type SettledIntent } from './order-ledger.js';
+import type { OrderCommand, OrderCommandResult, SettledOrder } from './order-command.js';
+import { OrderLedger } from './order-ledger.js';
 
 /** A change to the applied state. Changes are emitted in log order. */
 export type LedgerChange =
-  | ({ readonly kind: 'settled' } & SettledIntent)
+  | ({ readonly kind: 'settled' } & SettledOrder)
   /** A snapshot replaced the state, so any order may have been added or received its outcome. */
   | { readonly kind: 'restored' };
 

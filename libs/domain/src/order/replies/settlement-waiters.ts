@@ -1,5 +1,4 @@
-import type { Settlement } from '../ledger/order-command.js';
-import type { SettledIntent } from '../ledger/order-ledger.js';
+import type { SettledOrder, Settlement } from '../ledger/order-command.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 
 interface Waiter {
@@ -84,7 +83,7 @@ export class SettlementWaiters {
   }
 
   /** Another leader may have accepted a different order under the same key. Its outcome is not the waiter's. */
-  private finish({ key, fingerprint, settlement }: SettledIntent): void {
+  private finish({ key, fingerprint, settlement }: SettledOrder): void {
     for (const waiter of [...(this.byKey.get(key) ?? [])])
       waiter.finish(waiter.fingerprint === fingerprint ? settlement : undefined);
   }

@@ -1,5 +1,6 @@
 import {
   addToSoldDigest,
+  digestIdOfSale,
   type DebitBatch,
   type DebitResult,
   emptySoldDigest,
@@ -115,7 +116,11 @@ export class FakeCatalog {
     const results = orders.map((order, offset) => {
       const known = this.sessions.resultOf(first + offset);
       if (known !== undefined) return known;
-      const outcome = this.execute({ intent: -(first + offset), name: order.name, quantity: order.quantity });
+      const outcome = this.execute({
+        intent: digestIdOfSale(first + offset),
+        name: order.name,
+        quantity: order.quantity,
+      });
       const priceCents = outcome === 'sold' ? this.prices.get(order.name) : undefined;
       const result = priceCents === undefined ? { outcome } : { outcome, costCents: priceCents * order.quantity };
       this.sessions.record({ ...order, ...result });

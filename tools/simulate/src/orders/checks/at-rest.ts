@@ -7,14 +7,14 @@ import { checkCost } from './order-cost.js';
 export function isAtRest(store: Store): boolean {
   const { leader, catalog } = store;
   const ledger = leader?.machine?.ledger;
-  if (!catalog.isOpen || ledger === undefined || ledger.openCount > 0) return false;
+  if (!catalog.isOpen || ledger === undefined || ledger.legacy.openCount > 0) return false;
   if (store.catalogs.some(({ machine }) => machine?.ledger.sequence !== catalog.machine?.ledger.sequence)) return false;
   if (leader?.hasUnrecordedOrders !== false) return false;
   const members = leader?.raft?.members ?? [];
   return members.every(({ id, kind }) => {
     // A `returning` member has lost its disk. The group is not idle until that member is a voter again.
     const applied = kind === 'returning' ? undefined : store.replica(id).machine?.ledger;
-    return applied?.hash === ledger.hash && applied.openCount === 0;
+    return applied?.hash === ledger.hash && applied.legacy.openCount === 0;
   });
 }
 

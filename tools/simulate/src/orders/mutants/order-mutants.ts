@@ -18,7 +18,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     breaks: 'Sold Once',
     likelySeed: 1,
     where: 'intents',
-    edits: [[`${catalog}/stock/debit-memory.js`, 'if (debit.intent <= this.watermark)', 'if (false)']],
+    edits: [[`${catalog}/stock/legacy/debit-memory.js`, 'if (debit.intent <= this.watermark)', 'if (false)']],
   },
   {
     name: 'watermark passes open intents',
@@ -28,9 +28,9 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     where: 'intents',
     edits: [
       [
-        `${order}/ledger/order-ledger.js`,
-        'return oldest === undefined ? this.lastIndex : oldest.intent - 1;',
-        'return this.lastIndex;',
+        `${order}/ledger/legacy/legacy-orders.js`,
+        'return oldest === undefined ? this.ledger.lastIndex() : oldest.intent - 1;',
+        'return this.ledger.lastIndex();',
       ],
     ],
   },
@@ -41,7 +41,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     breaks: 'Sold Once',
     likelySeed: 17,
     where: 'intents',
-    edits: [[`${catalog}/stock/debit-memory.js`, 'if (record === undefined)', 'if (true)']],
+    edits: [[`${catalog}/stock/legacy/debit-memory.js`, 'if (record === undefined)', 'if (true)']],
   },
   {
     name: 'no term check at the catalog',
@@ -64,7 +64,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     where: 'intents',
     edits: [
       [
-        `${order}/ledger/order-ledger.js`,
+        `${order}/ledger/legacy/legacy-orders.js`,
         'const intent = this.intents.close(outcome.intent);',
         'this.ended ??= new Map(); const intent = this.intents.close(outcome.intent) ?? this.ended.get(outcome.intent); if (intent !== undefined) this.ended.set(outcome.intent, intent);',
       ],
@@ -79,12 +79,12 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     where: 'intents',
     edits: [
       [
-        `${order}/ledger/order-ledger.js`,
-        'const known = this.lookup(command.key, command.fingerprint);',
+        `${order}/ledger/legacy/legacy-orders.js`,
+        'const known = this.ledger.lookup(command.key, command.fingerprint);',
         "const known = { kind: 'unknown' };",
       ],
       [
-        `${order}/ledger/open-intents.js`,
+        `${order}/ledger/legacy/open-intents.js`,
         'invariant(!this.byKey.has(intent.key), `key of intent ${intent.intent} already has an open intent`);',
         '',
       ],
@@ -104,14 +104,14 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
         'outcomes.push({ intent, result: outcome, number: ledger.orderCount + outcomes.length });',
       ],
       [
-        `${order}/ledger/order-ledger.js`,
-        'return [this.end(intent, outcome.result, { time, version })];',
-        'this.proposed = outcome.number; return [this.end(intent, outcome.result, { time, version })];',
+        `${order}/ledger/legacy/legacy-orders.js`,
+        'return [this.ledger.end({ ...intent, outcome: outcome.result }, intent.intent, facts)];',
+        'this.ledger.orders.proposed = outcome.number; return [this.ledger.end({ ...intent, outcome: outcome.result }, intent.intent, facts)];',
       ],
       [
         `${order}/ledger/order-ledger.js`,
-        'const number = this.orders.place(order);',
-        'this.orders.place(order); const number = this.proposed ?? this.orders.count - 1; this.proposed = undefined;',
+        'const number = this.orders.place(sale);',
+        'this.orders.place(sale); const number = this.orders.proposed ?? this.orders.count - 1; this.orders.proposed = undefined;',
       ],
     ],
   },
@@ -225,7 +225,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     where: 'intents',
     edits: [
       [
-        `${catalog}/stock/debit-memory.js`,
+        `${catalog}/stock/legacy/debit-memory.js`,
         "return { kind: 'answer', answer: replyOf(record) };",
         "return { kind: 'answer', answer: { ...replyOf(record), repeated: true } };",
       ],

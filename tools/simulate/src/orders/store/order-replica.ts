@@ -161,9 +161,9 @@ export class OrderReplica extends GroupMember<Run> {
     machine.changes$.subscribe((change) => {
       if (process.incarnation !== incarnation) return;
       if (change.kind === 'restored' && this.state?.role !== 'stopped') store.count('snapshot installed');
-      if (change.kind === 'settled') store.truth.orderSettled(name, change.intent, change.settlement);
+      if (change.kind === 'settled') store.truth.orderSettled(name, change.digestId, change.settlement);
       if (isLeader() && change.kind === 'settled')
-        store.points.reach(change.intent > 0 ? 'outcome committed' : 'record committed', name);
+        store.points.reach(change.digestId > 0 ? 'outcome committed' : 'record committed', name);
     });
   }
 
@@ -218,7 +218,7 @@ export class OrderReplica extends GroupMember<Run> {
   private elected(fence: Fence): void {
     const { run, store, name } = this;
     if (run === undefined) return;
-    if (run.machine.ledger.openCount > 0) store.points.reach('term begins with open intents', name);
+    if (run.machine.ledger.legacy.openCount > 0) store.points.reach('term begins with open intents', name);
     this.leadership.elected(fence);
     if (store.isEarlier(this.process) && run.machine.ledger.salesThrough === undefined)
       run.twoRounds = run.beginTwoRounds(fence.term);

@@ -1,4 +1,5 @@
-import type { DebitReply, RecordedOutcome, StockDebit } from './stock-command.js';
+import { type SaleResult, unreachable } from '@toystore/contracts';
+import type { DebitCommand, DebitReply, RecordedOutcome, StockDebit } from '../stock-command.js';
 
 export interface DebitRecord extends StockDebit {
   readonly outcome: RecordedOutcome;
@@ -6,10 +7,12 @@ export interface DebitRecord extends StockDebit {
 }
 
 /** The decision for an incoming debit: execute it, or return the given result without executing it. */
-export type DebitDecision = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
+type DebitDecision = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
 
 /**
- * Records which stock debits were executed, and their outcomes, so that a retried debit is not executed again.
+ * Executes the debits of the first release, which logged an order as an intent and then deducted its stock. A debit is
+ * executed once per id (`intent`), even if it is repeated, delayed or sent by two leaders. Every repetition receives the
+ * recorded outcome.
  *
  * A watermark limits the number of records. An order leader that sends watermark W has logged the outcome of every
  * debit with an id up to W, so those records are no longer needed. Ids at or below W are rejected from then on, so
@@ -19,6 +22,9 @@ export class DebitMemory {
   private readonly records = new Map<number, DebitRecord>();
   private watermark = 0;
 
+  /** @param sell - Makes a sale in `StockLedger`. */
+  constructor(private readonly sell: (order: Pick<StockDebit, 'name' | 'quantity'>, digestId: number) => SaleResult) {}
+
   get settledThrough(): number {
     return this.watermark;
   }
@@ -27,7 +33,24 @@ export class DebitMemory {
     return this.records.size;
   }
 
-  rule(debit: StockDebit): DebitDecision {
+  apply({ settledThrough, debits }: DebitCommand): readonly DebitReply[] {
+    this.settleThrough(settledThrough);
+    return debits.map((debit) => this.executeOnce(debit));
+  }
+
+  private executeOnce(debit: StockDebit): DebitReply {
+    const ruling = this.rule(debit);
+    switch (ruling.kind) {
+      case 'execute':
+        return this.execute(debit);
+      case 'answer':
+        return ruling.answer;
+      default:
+        return unreachable(ruling);
+    }
+  }
+
+  private rule(debit: StockDebit): DebitDecision {
     if (debit.intent <= this.watermark) return { kind: 'answer', answer: settled(debit.intent) };
     const record = this.records.get(debit.intent);
     if (record === undefined) return { kind: 'execute' };
@@ -39,13 +62,15 @@ export class DebitMemory {
     return { kind: 'answer', answer: replyOf(record) };
   }
 
-  record(record: DebitRecord): DebitReply {
-    this.records.set(record.intent, record);
+  private execute({ intent, name, quantity }: StockDebit): DebitReply {
+    const { outcome, costCents = 0 } = this.sell({ name, quantity }, intent);
+    const record: DebitRecord = { intent, name, quantity, outcome, costCents };
+    this.records.set(intent, record);
     return replyOf(record);
   }
 
   /** Raises the watermark and deletes the debit records up to that id. A delayed, lower watermark has no effect. */
-  settleThrough(watermark: number): void {
+  private settleThrough(watermark: number): void {
     if (watermark <= this.watermark) return;
     this.watermark = watermark;
     for (const intent of this.records.keys()) if (intent <= watermark) this.records.delete(intent);

@@ -1,9 +1,14 @@
 import type { KeyedOrder } from '@toystore/contracts';
-import { invariant } from './invariant.js';
+import { invariant } from '../invariant.js';
 
 /** An order that has no outcome yet. Earlier releases logged such an entry (an intent) before debiting stock. */
 export interface OpenIntent extends KeyedOrder {
   readonly intent: number;
+}
+
+/** The string that stands for an open intent in the state hash. Like those of `hashed-facts.ts`, it must not change. */
+export function factOfIntent({ intent, key, fingerprint, name, quantity }: OpenIntent): string {
+  return `open|${intent}|${name}|${quantity}|${fingerprint}|${key}`;
 }
 
 /** Logged orders without an outcome, by id and idempotency key. Ids are log indexes, so they arrive in order. */

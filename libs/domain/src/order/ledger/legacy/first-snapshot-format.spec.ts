@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { OrderLedger } from './order-ledger.js';
+import { OrderLedger } from '../order-ledger.js';
 
 const stored = {
   version: 1,
@@ -36,8 +36,8 @@ describe('an OrderLedger snapshot in format version 1', () => {
         { number: 1, name: 'unicorn 🦄', quantity: 70000 },
         { number: 2, name: 'fox', quantity: 5 },
       ]);
-      expect(each.openIntents()).toEqual(stored.open);
-      expect(each.settledThrough).toBe(4);
+      expect(each.legacy.openIntents()).toEqual(stored.open);
+      expect(each.legacy.settledThrough).toBe(4);
       expect(each.lookup('"quoted key"', '700000123456789abcde')).toEqual({
         kind: 'finished',
         settlement: { kind: 'placed', number: 1, version: '1764000000000;12' },

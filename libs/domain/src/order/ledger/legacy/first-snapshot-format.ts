@@ -1,8 +1,8 @@
-import { invariant } from './invariant.js';
-import type { FinishedKey } from './key-memory.js';
+import { invariant } from '../invariant.js';
+import type { FinishedKey } from '../key-memory.js';
 import type { OpenIntent } from './open-intents.js';
-import type { RejectionReason, Settlement } from './order-command.js';
-import type { PlacedOrder } from './placed-orders.js';
+import type { RejectionReason, Settlement } from '../order-command.js';
+import type { PlacedOrder } from '../placed-orders.js';
 
 /** The order ledger's state as plain objects, instead of the packed form in which the ledger stores it. */
 export interface PlainContents {
