@@ -7,6 +7,8 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 export interface CsvCheckpoint {
   readonly orders: number;
   readonly bytes: number;
+  /** The ledger's `timesCoverage` of those orders. Earlier releases omit it, and write no times. */
+  readonly times?: string;
 }
 
 /** Checkpoints are stored next to the CSV file, so that a restart does not have to verify the whole file. */

@@ -17,6 +17,8 @@ interface ComputedColumn {
 
 const computedColumns: Readonly<Record<ComputedField, ComputedColumn>> = {
   cost: { title: 'cost', cellOf: ({ cost }) => cost?.toFixed(2) },
+  // Spreadsheets read this form as a date, but not one with `T` and `Z`.
+  time: { title: 'time_utc', cellOf: ({ time }) => time?.slice(0, 16).replace('T', ' ') },
 };
 
 const required: Columns = ['number', 'name', 'quantity'];

@@ -60,6 +60,16 @@ export class OrdersFile {
     return true;
   }
 
+  /** Resolves to at most `count` of the bytes after the verified part. */
+  peek(count: number): Promise<Buffer> {
+    return this.read(this.position, count);
+  }
+
+  /** Adds the next `count` bytes to the verified part, after the caller has checked them. */
+  skip(count: number): void {
+    this.position += count;
+  }
+
   /** Resolves to the first line with its line break, or to undefined if the file has no complete line. */
   async readHeader(): Promise<string | undefined> {
     return /^[^\n]*\n/.exec((await this.read(0, headerBytesMax)).toString())?.[0];

@@ -2,9 +2,10 @@ import { mkdir, mkdtemp, readdir, readFile, rm, rmdir, writeFile } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { optionalFields } from '@toystore/contracts';
 import { OrderStateMachine } from '@toystore/domain/order';
+import { columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { writeMarks } from './followed-marks.js';
 import { OrdersProjection } from './orders-projection.js';
 
@@ -194,5 +195,119 @@ describe('OrdersProjection (writes orders.csv)', () => {
     const rows = (await readFile(path, 'utf8')).trimEnd().split('\n');
     expect(rows.length).toBe(count + 1);
     expect(rows[2]).toBe('1,fox,1');
+  });
+});
+
+describe('the times in orders.csv', () => {
+  const start = Date.parse('2027-01-04T02:31:00Z');
+  let warnings: string[];
+
+  beforeEach(() => {
+    warnings = [];
+    jest.spyOn(Logger.prototype, 'warn').mockImplementation((line) => void warnings.push(String(line)));
+  });
+  afterEach(() => void jest.restoreAllMocks());
+
+  /** A replica with one order for each character: a digit is its minute after `start`, and `-` means no time. */
+  function withTimes(times: string, name = 'Teddybär') {
+    const made = replica();
+    [...times].forEach((minute, number) => {
+      const sale = { key: `k${number}`, fingerprint: 'f', name, quantity: 1, outcome: 'sold', costCents: 5 } as const;
+      const time = minute !== '-' && { recordedAt: start + 60_000 * Number(minute) };
+      const command = { kind: 'sales', first: number + 1, sales: [{ ...sale, note: 'a,\nb' }], ...time } as const;
+      made.machine.apply({ term: 1, time: 1_000, index: number + 1, command });
+    });
+    return made;
+  }
+
+  function csvOf(times: string, name?: string): string {
+    const { ledger } = withTimes(times, name).machine;
+    return csvHeader(columnsOf(ledger)) + csvRows(ledger.ordersFrom(0, Infinity), columnsOf(ledger));
+  }
+
+  async function write({ projection }: ReturnType<typeof replica>): Promise<string> {
+    projection.onApplicationBootstrap();
+    await projection.onApplicationShutdown();
+    return readFile(path, 'utf8');
+  }
+
+  /** Installs a snapshot in a running replica that has written its file. */
+  async function install(before: string, after: string): Promise<string> {
+    const { machine, projection } = withTimes(before);
+    const written = csvOf(before);
+    projection.onApplicationBootstrap();
+    while ((await readFile(path, 'utf8').catch(() => '')) !== written) await new Promise(setImmediate);
+    machine.restore(withTimes(after).machine.snapshot());
+    await projection.onApplicationShutdown();
+    return readFile(path, 'utf8');
+  }
+
+  async function restart(before: string, after: string): Promise<string> {
+    await write(withTimes(before));
+    return write(withTimes(after));
+  }
+
+  it('follow the cost, from the first order that has one', async () => {
+    const [undated, dated] = [await write(withTimes('-')), await write(withTimes('-0'))];
+
+    expect(undated).not.toMatch(/2027/);
+    expect(dated).toMatch(/,cost,time_utc\b.*\n0,[^]*,0\.05,(,.*)?\n1,[^]*,0\.05,2027-01-04 02:31(,.*)?\n$/);
+    expect(await archives()).toEqual([]);
+  });
+
+  const long = (early: string): string => early.padEnd(12_500, '1');
+
+  describe.each([
+    ['a snapshot is installed', install],
+    ['a restart', restart],
+  ])('after %s', (_, change) => {
+    it.each([
+      ['the first times', '--', '01'],
+      ['more times', '--1', '001'],
+      ['more times and more orders', '-1', '012'],
+      ['a time before the last checkpoint', long('-'), long('0')],
+    ])('are rewritten if the ledger has %s', async (_what, before, after) => {
+      expect(await change(before, after)).toBe(csvOf(after));
+      expect([await archives(), warnings]).toEqual([[], []]);
+    });
+
+    it.each([
+      ['no times', '01', '--'],
+      ['fewer times', '012', '0-2'],
+      ['as many times, but of other orders', '0-2', '-12'],
+      ['no time before the last checkpoint', long('0'), long('-')],
+    ])('are archived and rewritten if the ledger has %s', async (_what, before, after) => {
+      expect(await change(before, after)).toBe(csvOf(after));
+      expect([await archives(), warnings]).toEqual([[csvOf(before)], [expect.stringContaining('has times of orders')]]);
+    });
+  });
+
+  it.each(['-', '0-', '01', '-1'])('stay unchanged in a file that is ahead of a ledger with %s', async (times) => {
+    await writeFile(path, csvOf('0-2'));
+
+    expect(await write(withTimes(times))).toBe(csvOf('0-2'));
+    expect(await archives()).toEqual([]);
+  });
+
+  it('are rewritten without an archive wherever a crash has truncated the file', async () => {
+    const whole = Buffer.from(csvOf('-1'));
+
+    for (let length = whole.indexOf('\n') + 1; length < whole.length; length++) {
+      await writeFile(path, whole.subarray(0, length));
+      expect(await write(withTimes('01'))).toBe(csvOf('01'));
+    }
+
+    expect(await archives()).toEqual([]);
+  });
+
+  it.each([
+    ['another name', csvOf('-1', 'fox')],
+    ['text in place of a time', csvOf('01').replace('2027-01-04 02:31', 'yesterday')],
+    ['a part of a time', csvOf('01').replace('2027-01-04 02:31', '2027')],
+  ])('do not excuse %s, which archives the file', async (_, old) => {
+    await writeFile(path, old);
+
+    expect(await write(withTimes('01'))).toBe(csvOf('01'));
+    expect([await archives(), warnings]).toEqual([[old], [expect.stringContaining('has data that the log lacks')]]);
   });
 });

@@ -1,11 +1,12 @@
 import { rename, rm } from 'node:fs/promises';
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { archiveCsv } from '@toystore/cluster';
-import { OrderStateMachine } from '@toystore/domain/order';
+import { OrderStateMachine, type PlacedOrder } from '@toystore/domain/order';
 import { orderConfig, type OrderConfig } from '../config/order.config.js';
 import { type CsvCheckpoint, readCheckpoints, writeMarks } from './followed-marks.js';
 import { columnsIn, columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { OrdersFile } from './orders-file.js';
+import { type OtherTimes, skipRowsWithOtherTimes } from './other-times.js';
 
 const rowsPerWriteMax = 2_000;
 const retryDelayMs = 1_000;
@@ -16,13 +17,16 @@ const ordersPerCheckpoint = 10_000;
  * per order.
  */
 const pauseMs = 100;
+const lostTimes =
+  'has times of orders that this replica lacks, as after a snapshot from a release that stores no times';
 
 /**
  * Maintains `orders.csv`, a readable copy of the applied log. It never blocks the log: an order does not wait for its
  * row, and a failed write is retried later.
  *
  * The file may be the last record of an order, so no row is ever dropped. While the file is ahead of the applied log,
- * as on a replica that starts without a majority, it stays unchanged. If it contradicts the log, it is archived.
+ * as on a replica that starts without a majority, it stays unchanged. If it contradicts the log, it is archived. If it
+ * differs only in times, which an installed snapshot can add or remove, it is archived only if it would lose some.
  */
 @Injectable()
 export class OrdersProjection implements OnApplicationBootstrap, OnApplicationShutdown {
@@ -34,6 +38,10 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   private followed = 0;
   /** Whether the state has returned to an earlier one, as when the log's server is restored. */
   private isRewound = false;
+  /** The ledger's `timesCoverage` of the followed orders, as it was when their rows were compared or written. */
+  private followedTimes: string | undefined;
+  /** Set if the followed rows have other times than the ledger. They are replaced when the file is no longer ahead. */
+  private otherTimes: OtherTimes | undefined;
   private marks: readonly CsvCheckpoint[] = [];
   private work: Promise<void> | undefined;
   private pause: NodeJS.Timeout | undefined;
@@ -78,35 +86,54 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   private get isComplete(): boolean {
-    return (
-      this.file !== undefined && !this.failing && !this.isRewound && this.followed === this.machine.ledger.orderCount
-    );
+    const { file, failing, followed } = this;
+    return file !== undefined && !failing && followed === this.machine.ledger.orderCount && !this.isOutdated;
+  }
+
+  /** Whether the followed rows must be compared with the ledger again. */
+  private get isOutdated(): boolean {
+    const { isRewound, followed, followedTimes } = this;
+    return isRewound || (followed > 0 && followedTimes !== this.machine.ledger.timesCoverage(followed));
   }
 
   private async catchUp(): Promise<void> {
     const { ledger } = this.machine;
     for (;;) {
-      if (this.isRewound) await this.closeFile();
+      if (this.isOutdated) await this.closeFile();
       const file = this.file ?? (await this.openFile());
-      if (file.followedBytes === 0) await this.follow(file, this.header, 0);
-      else if (!file.isAhead && this.header !== csvHeader(columnsOf(ledger))) await this.rewriteFile();
-      else if (this.followed < ledger.orderCount) {
-        const orders = ledger.ordersFrom(this.followed, rowsPerWriteMax);
-        await this.follow(file, csvRows(orders, columnsIn(this.header)), orders.length);
-      } else break;
+      const needsRewrite = this.otherTimes !== undefined || this.header !== csvHeader(columnsOf(ledger));
+      if (this.isOutdated) continue;
+      if (file.followedBytes === 0) await this.followHeader(file);
+      else if (!file.isAhead && this.otherTimes === 'more') await this.archive(lostTimes);
+      else if (!file.isAhead && needsRewrite) await this.rewriteFile();
+      else if (this.followed < ledger.orderCount)
+        await this.follow(file, ledger.ordersFrom(this.followed, rowsPerWriteMax));
+      else break;
     }
     if (this.failing) this.logger.log(`${this.path} can be written again and is complete.`);
     this.failing = false;
   }
 
-  private async follow(file: OrdersFile, text: string, orderCount: number): Promise<void> {
-    if (await file.follow(text)) {
-      this.followed += orderCount;
-      await this.markProgress(file);
-    } else {
-      await this.closeFile();
-      this.logger.warn(await archiveCsv(this.path));
+  private async followHeader(file: OrdersFile): Promise<void> {
+    if (!(await file.follow(this.header))) await this.archive();
+  }
+
+  private async follow(file: OrdersFile, orders: readonly PlacedOrder[]): Promise<void> {
+    const columns = columnsIn(this.header);
+    const times = this.machine.ledger.timesCoverage(this.followed + orders.length);
+    if (!(await file.follow(csvRows(orders, columns)))) {
+      const found = await skipRowsWithOtherTimes(file, orders, columns);
+      if (found === undefined) return this.archive();
+      if (this.otherTimes !== 'more') this.otherTimes = found;
     }
+    this.followed += orders.length;
+    this.followedTimes = times;
+    if (this.otherTimes === undefined) await this.markProgress(file, times);
+  }
+
+  private async archive(cause?: string): Promise<void> {
+    await this.closeFile();
+    this.logger.warn(await archiveCsv(this.path, cause));
   }
 
   /** Replaces the file atomically, because a change of columns changes every row. */
@@ -118,13 +145,13 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     const file = await OrdersFile.open(temporary);
     try {
       await file.follow(csvHeader(columns));
-      for (let first = 0; first < this.followed && !this.isRewound; first += rowsPerWriteMax)
+      for (let first = 0; first < this.followed && !this.isOutdated; first += rowsPerWriteMax)
         await file.follow(csvRows(ledger.ordersFrom(first, rowsPerWriteMax), columns));
       await file.sync();
     } finally {
       await file.close();
     }
-    if (this.isRewound) return;
+    if (this.isOutdated) return;
     await this.closeFile();
     await rename(temporary, this.path);
   }
@@ -134,6 +161,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     this.file = undefined;
     this.followed = 0;
     this.isRewound = false;
+    this.otherTimes = undefined;
     this.marks = [];
     await file?.close();
   }
@@ -150,24 +178,28 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
 
   /**
    * Resumes `orders.csv` from its latest checkpoint, but only if the last rows before it match the orders in the
-   * replicated log. The file may be left over from another log.
+   * replicated log. The file may be left over from another log, or from before a snapshot with other times.
    */
   private async resumeFromCheckpoint(file: OrdersFile): Promise<void> {
     const { ledger } = this.machine;
     const marks = (await readCheckpoints(this.path)).filter(({ orders }) => orders <= ledger.orderCount);
     const newest = marks.at(-1);
     if (newest === undefined) return;
+    const columns = columnsIn(this.header);
+    const times = ledger.timesCoverage(newest.orders);
+    if (columns.includes('time') && newest.times !== times) return;
     const first = Math.max(0, newest.orders - rowsPerWriteMax);
-    const rows = csvRows(ledger.ordersFrom(first, newest.orders - first), columnsIn(this.header));
+    const rows = csvRows(ledger.ordersFrom(first, newest.orders - first), columns);
     if (!(await file.skipTo(newest.bytes, rows))) return;
     this.followed = newest.orders;
+    this.followedTimes = times;
     this.marks = marks;
   }
 
-  private async markProgress(file: OrdersFile): Promise<void> {
+  private async markProgress(file: OrdersFile, times: string): Promise<void> {
     if (this.followed < (this.marks.at(-1)?.orders ?? 0) + ordersPerCheckpoint) return;
     await file.sync();
-    this.marks = [...this.marks, { orders: this.followed, bytes: file.followedBytes }];
+    this.marks = [...this.marks, { orders: this.followed, bytes: file.followedBytes, times }];
     await writeMarks(this.path, this.marks);
   }
 

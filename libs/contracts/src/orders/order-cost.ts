@@ -11,6 +11,6 @@ export const CostProperty = (): PropertyDecorator =>
   PriceProperty({
     optional: true,
     description:
-      'price × quantity at the time of sale, in the currency of `GET /store`; present only with `include=cost`, and only if the store recorded it',
+      'price × quantity at the time of sale, in the currency of `GET /store`; present only if `include` names `cost`, and only if the store recorded it',
     example: 77.97,
   });

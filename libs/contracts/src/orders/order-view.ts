@@ -3,6 +3,7 @@ import { FlagProperty, IntegerProperty, ListProperty, MessageProperty, OneOfProp
 import { acceptsCosts } from './log-version.js';
 import { contentOf, OrderContent } from './order-content.js';
 import { CostProperty } from './order-cost.js';
+import { TimeProperty } from './order-time.js';
 
 /** The maximum number of orders in one page of `GET /orders?after=N`. */
 export const ordersPerPageMax = 1000;
@@ -14,6 +15,9 @@ export class OrderView extends OrderContent {
 
   @CostProperty()
   cost?: number;
+
+  @TimeProperty()
+  time?: string;
 }
 
 /** A field that the store computes: each one that `OrderView` declares itself, except the number. */
@@ -23,7 +27,10 @@ export type ComputedField = Exclude<keyof OrderView, keyof OrderContent | 'numbe
 export type ComputedFields = { readonly [Field in ComputedField]?: OrderView[Field] | undefined };
 
 /** What each computed field is, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */
-const descriptions: Readonly<Record<ComputedField, string>> = { cost: 'the cost of the order' };
+const descriptions: Readonly<Record<ComputedField, string>> = {
+  cost: 'the cost of the order',
+  time: 'the time of the order',
+};
 
 export const computedFields = Object.keys(descriptions) as readonly ComputedField[];
 

@@ -2,6 +2,7 @@ import { IntegerProperty, MessageProperty } from '../validation/property.js';
 
 import { OrderContent } from './order-content.js';
 import { CostProperty } from './order-cost.js';
+import { TimeProperty } from './order-time.js';
 import {
   acceptedFields,
   type ComputedField,
@@ -24,6 +25,9 @@ export class OrderPlacedView {
 
   @CostProperty()
   cost?: number;
+
+  @TimeProperty()
+  time?: string;
 }
 
 interface Placed extends ComputedFields {

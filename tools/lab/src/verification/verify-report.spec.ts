@@ -294,6 +294,23 @@ describe('the order costs that judgeStore checks', () => {
   });
 });
 
+describe('the order times that judgeStore checks', () => {
+  const [early, late] = ['2027-01-04T02:31:00Z', '2027-01-04T02:32:00Z'];
+
+  it.each([
+    [[early, undefined, early], []],
+    [[undefined, early, late], [`Its order 0 has a time of ${late}, but order-2 lists ${early}.`]],
+  ])('are a violation only if two replicas have different ones for an order: %j', (times, details) => {
+    const replicas = times.map((time, offset) =>
+      replica(`order-${offset + 1}`, {
+        orders: placed.map((order) => (order.number === 0 ? { ...order, time } : order)),
+      }),
+    );
+
+    expect(judgeStore({ ...sound, replicas }).violations.map(({ detail }) => detail)).toEqual(details);
+  });
+});
+
 describe('parseOrderRecords (parses a client’s CSV file of orders)', () => {
   it('reads product names that the client has escaped for spreadsheets', () => {
     const text = `number,name,quantity,key\n0,"Lego® car (red), 3+",1,a\n1,'=1+1,2,b\n`;

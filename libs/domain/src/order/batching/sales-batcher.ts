@@ -10,6 +10,7 @@ import {
 } from '@toystore/contracts';
 import { BatchSpans } from '../../tracing/batch-spans.js';
 import { describeTooOld } from '../../upgrade/log-version.js';
+import type { OrderCommand } from '../ledger/order-command.js';
 import { type CatalogCall, ErrorResponse, type LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
 import { type PendingOrder, PendingOrders } from './pending-orders.js';
@@ -313,9 +314,14 @@ export class SalesBatcher {
     this.isRecording = true;
     while (this.pending.soldCount > 0 && !this.term.isOver) {
       const { first, items } = this.pending.unrecorded(this.term.ports.options.batchMax);
-      await this.spans.around('record', items, () =>
-        this.term.commit({ kind: 'sales', first, sales: items, version: this.version }, `${items.length} sales`),
-      );
+      const command: OrderCommand = {
+        kind: 'sales',
+        first,
+        sales: items,
+        version: this.version,
+        recordedAt: Date.now(),
+      };
+      await this.spans.around('record', items, () => this.term.commit(command, `${items.length} sales`));
       this.pending.recordedThrough(this.term.ports.ledger.salesThrough ?? 0);
       this.work.notify();
     }

@@ -11,8 +11,9 @@ const command: OrderCommand = {
   kind: 'sales',
   first: 1,
   sales: [{ key: 'k', fingerprint: 'f', name: 'tux', quantity: 3, outcome: 'sold', costCents: 7797 }],
+  recordedAt: Date.parse('2027-01-04T02:31:59.999Z'),
 };
-const expected: Required<Pick<PlacedOrder, ComputedField>> = { cost: 77.97 };
+const expected: Required<Pick<PlacedOrder, ComputedField>> = { cost: 77.97, time: '2027-01-04T02:31:00Z' };
 
 type Copy = (from: OrderStateMachine, group: OfflineGroup<OrderCommand>, to: OrderStateMachine) => unknown;
 

@@ -17,6 +17,11 @@ export interface SalesCommand {
   readonly sales: readonly RecordedSale[];
   /** The catalog's version after these sales. */
   readonly version?: string | undefined;
+  /**
+   * The time on the leader's wall clock, in ms since the Unix epoch. Log time is not a date, because it skips downtime.
+   * Earlier releases omit and ignore this field, so it needs no new log format.
+   */
+  readonly recordedAt?: number;
 }
 
 export interface RecordedSale extends KeyedOrder {
@@ -61,6 +66,7 @@ export interface SettlementFacts {
   readonly time: number;
   /** The catalog's version after these orders. */
   readonly version: string | undefined;
+  readonly recordedAt?: number | undefined;
 }
 
 export type KeyLookup =

@@ -45,6 +45,7 @@ const salesStep = fc.record({
   kind: fc.constant('sales' as const),
   sales: fc.array(sale, { maxLength: 4 }),
   repeated: fc.nat(3),
+  recordedAt: fc.option(fc.nat(180_000), { nil: undefined }),
 });
 
 function logOf(...kinds: fc.Arbitrary<Step | (typeof salesStep extends fc.Arbitrary<infer T> ? T : never)>[]) {
@@ -57,7 +58,13 @@ function logOf(...kinds: fc.Arbitrary<Step | (typeof salesStep extends fc.Arbitr
         const cost = priceCents !== undefined && { costCents: priceCents * rest.quantity };
         made.push({ key: `sale ${made.length}`, fingerprint: 'f', ...rest, ...cost });
       }
-      return { kind: 'sales', first: offset + 1, sales: made.slice(offset), version: `1;${made.length}` };
+      return {
+        kind: 'sales',
+        first: offset + 1,
+        sales: made.slice(offset),
+        version: `1;${made.length}`,
+        ...(each.recordedAt !== undefined && { recordedAt: each.recordedAt }),
+      };
     });
   });
 }
@@ -134,20 +141,29 @@ describe('OrderLedger with any sequence of commands', () => {
   });
 });
 
+const minuteOf = (ms?: number) => (ms === undefined ? undefined : `1970-01-01T00:0${Math.floor(ms / 60_000)}:00Z`);
+
 describe('OrderLedger with duplicated log entries', () => {
   it('has one order for each sale that was sold, as the first entry with that sale describes it', () => {
     fc.assert(
       fc.property(logOf(salesStep), (commands) => {
-        const firstSeen = new Map<string, RecordedSale>();
+        const firstSeen = new Map<string, RecordedSale & { time: string | undefined }>();
         for (const command of commands)
           if (command.kind === 'sales')
-            for (const each of command.sales) if (!firstSeen.has(each.key)) firstSeen.set(each.key, each);
+            for (const each of command.sales)
+              if (!firstSeen.has(each.key)) firstSeen.set(each.key, { ...each, time: minuteOf(command.recordedAt) });
         const sold = [...firstSeen.values()].filter(({ outcome }) => outcome === 'sold');
 
         const orders = replay(commands).ordersFrom(0, Infinity);
 
-        expect(orders.map(({ name, quantity, note, cost }) => [name, quantity, note, cost])).toEqual(
-          sold.map(({ name, quantity, note, costCents }) => [name, quantity, note, costCents && costCents / 100]),
+        expect(orders.map(({ name, quantity, note, cost, time }) => [name, quantity, note, cost, time])).toEqual(
+          sold.map(({ name, quantity, note, costCents, time }) => [
+            name,
+            quantity,
+            note,
+            costCents && costCents / 100,
+            time,
+          ]),
         );
       }),
     );

@@ -132,6 +132,11 @@ export class OrderLedger {
     return this.orders.slice(first, countMax);
   }
 
+  /** A digest of which of the first `orderCount` orders have a time. Only an installed snapshot can change it. */
+  timesCoverage(orderCount: number): string {
+    return this.orders.timesCoverage(orderCount);
+  }
+
   soldByProduct(): readonly { readonly name: string; readonly quantity: number }[] {
     return this.orders.soldByProduct();
   }
@@ -186,9 +191,9 @@ export class OrderLedger {
    * Applies the sales that are not recorded yet. A leader that does not know whether an entry was committed proposes
    * its sales again, and each sale must count only once.
    */
-  private recordSales({ first, sales, version }: SalesCommand, time: number): readonly SettledOrder[] {
+  private recordSales({ first, sales, version, recordedAt }: SalesCommand, time: number): readonly SettledOrder[] {
     const next = this.lastSale === undefined ? first : Math.max(first, this.lastSale + 1);
-    const facts: SettlementFacts = { time, version };
+    const facts: SettlementFacts = { time, version, recordedAt };
     const settled = sales
       .slice(next - first)
       .map((sale, offset) => this.end(sale, digestIdOfSale(next + offset), facts));
@@ -205,11 +210,11 @@ export class OrderLedger {
     return { digestId, key, fingerprint, settlement };
   }
 
-  private settlementOf(sale: RecordedSale, digestId: number, { version }: SettlementFacts): Settlement {
+  private settlementOf(sale: RecordedSale, digestId: number, { version, recordedAt }: SettlementFacts): Settlement {
     const { outcome, name, quantity } = sale;
     switch (outcome) {
       case 'sold': {
-        const number = this.orders.place(sale);
+        const number = this.orders.place(sale, recordedAt);
         this.stateHash.add(factOfOrder({ number, ...sale }));
         this.soldDigestValue = addToSoldDigest(this.soldDigestValue, { intent: digestId, name, quantity });
         return version === undefined ? { kind: 'placed', number } : { kind: 'placed', number, version };

@@ -44,7 +44,12 @@ function withBlocks<From, To>(from: LedgerContents<From>, convert: (block: From)
     hash: from.hash,
     salesThrough: from.salesThrough,
     open: from.open,
-    orders: { ...orders, blocks: orders.blocks.map(convert), optional: orders.optional?.map(convert) },
+    orders: {
+      ...orders,
+      blocks: orders.blocks.map(convert),
+      optional: orders.optional?.map(convert),
+      times: orders.times?.map(convert),
+    },
     keys: { ...keys, blocks: keys.blocks.map(convert) },
   };
 }

@@ -8,6 +8,7 @@ import {
 } from '@toystore/contracts';
 import { OptionalContents } from './optional-contents.js';
 import { OrderBlock, ordersPerBlock } from './order-block.js';
+import { OrderTimes } from './order-times.js';
 import type { BlockBytes } from './stored-block.js';
 import { type StoredPrices, UnitPrices } from './unit-prices.js';
 
@@ -26,6 +27,8 @@ export interface PlacedContents<Block> {
    * field, and drop it with their next snapshot.
    */
   readonly prices?: StoredPrices;
+  /** The blocks that store the orders' times. Absent while no order has one. Earlier releases drop this field too. */
+  readonly times?: readonly Block[] | undefined;
 }
 
 /** Stores all placed orders. Orders are numbered consecutively from 0, so an order's number is also its position. */
@@ -38,10 +41,11 @@ export class PlacedOrders {
   private sold: number[] = [];
   private optional = new OptionalContents();
   private prices = new UnitPrices();
+  private times = new OrderTimes();
 
   /** Whether any order has each computed field. */
   get hasComputed(): Readonly<Record<ComputedField, boolean>> {
-    return { cost: !this.prices.isEmpty };
+    return { cost: !this.prices.isEmpty, time: !this.times.isEmpty };
   }
 
   get hasOptionalContent(): boolean {
@@ -54,7 +58,7 @@ export class PlacedOrders {
   }
 
   /** Appends an order and returns its number. */
-  place(order: OrderContent & { readonly costCents?: number }): number {
+  place(order: OrderContent & { readonly costCents?: number }, recordedAt?: number): number {
     const { name, quantity, costCents } = order;
     const number = this.count;
     const position = this.positionOf(name);
@@ -65,6 +69,7 @@ export class PlacedOrders {
     // Only unit prices are stored, so a cost that is not divisible by the quantity is dropped rather than rounded.
     const hasUnitPrice = costCents !== undefined && costCents % quantity === 0;
     this.prices.append(name, number, hasUnitPrice ? costCents / quantity : null);
+    this.times.append(number, recordedAt);
     return number;
   }
 
@@ -77,6 +82,7 @@ export class PlacedOrders {
     const priceCents = this.prices.find(name, number);
     const computed: { readonly [Field in ComputedField]: OrderView[Field] | undefined } = {
       cost: priceCents === undefined ? undefined : toDecimal(priceCents * quantity),
+      time: this.times.find(number),
     };
     return { number, name, quantity, ...this.optional.find(number), ...computedOf(computed) };
   }
@@ -90,6 +96,10 @@ export class PlacedOrders {
       orders.push(order);
     }
     return orders;
+  }
+
+  timesCoverage(orderCount: number): string {
+    return this.times.coverage(orderCount);
   }
 
   /** Returns the units sold of each product, sorted by name. */
@@ -106,6 +116,7 @@ export class PlacedOrders {
       blocks: this.blocks.map((block) => block.written()),
       ...(this.hasOptionalContent && { optional: this.optional.written() }),
       ...(!this.prices.isEmpty && { prices: this.prices.stored() }),
+      ...(!this.times.isEmpty && { times: this.times.written() }),
     };
   }
 
@@ -113,7 +124,8 @@ export class PlacedOrders {
     this.replaceBy({ names: [], sold: [], blocks: [] });
   }
 
-  replaceBy({ names, sold, blocks, optional, prices }: PlacedContents<Buffer>): void {
+  replaceBy({ names, sold, blocks, optional, prices, times }: PlacedContents<Buffer>): void {
+    this.times = new OrderTimes(times);
     this.prices = new UnitPrices(prices);
     this.optional = new OptionalContents(optional);
     this.names = [...names];

@@ -2,6 +2,7 @@ import { addToSoldDigest, emptySoldDigest, isSameContent } from '@toystore/contr
 import type { OrderRecord } from '../store/shoppers.js';
 import type { Store } from '../store/store.js';
 import { checkCost } from './order-cost.js';
+import { checkTime } from './order-time.js';
 
 /** Whether there is a leader, no order awaits its outcome, and every member has applied the same entries. */
 export function isAtRest(store: Store): boolean {
@@ -71,7 +72,10 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
     if (!truth.settlements.has(intent)) world.violate('Adds Up', `intent ${intent} has no outcome`);
 
   for (const { name, machine } of store.replicas)
-    for (const order of machine?.ledger.ordersFrom(0, Infinity) ?? []) checkCost(store, name, order);
+    for (const order of machine?.ledger.ordersFrom(0, Infinity) ?? []) {
+      checkCost(store, name, order);
+      checkTime(store, name, order);
+    }
 
   let digest = emptySoldDigest;
   for (const { intent, name, quantity } of truth.sales.values())

@@ -13,6 +13,8 @@ export const orderRules = {
   'Acknowledged Stays': 'an acknowledged order can be read back, with the product and quantity that were ordered',
   'Cost At Sale':
     'the cost of an order is price times quantity at the time of sale, in every response and on every replica',
+  'Time Of Record':
+    'the time of an order is the minute of the first entry with its sale, in every response and on every replica',
   'Known Answers': 'no response to a shopper contradicts what has happened so far',
   'Adds Up': 'when the store is idle, its stock, sales, orders, order numbers and digests agree',
   'No Crash': 'no process exits or throws unless an injected fault explains it',

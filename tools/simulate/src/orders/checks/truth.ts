@@ -46,6 +46,9 @@ export class Truth {
   private readonly costs = new Map<number, number>();
   /** What each placed order cost, in cents, by order number. */
   private readonly orderCosts = new Map<number, number | undefined>();
+  /** The time in the first entry of the order log that has each sale, by the id of the order attempt (intent). */
+  private readonly recordedAt = new Map<number, number | undefined>();
+  private readonly intentOfOrder = new Map<number, number>();
 
   /** For each product, the index of the last catalog log entry that restocked it. */
   private readonly restocks = new Map<string, number>();
@@ -77,6 +80,9 @@ export class Truth {
       this.intents.set(index, { intent: index, key: command.key, name: command.name, quantity: command.quantity });
       this.intentOfKey.set(command.key, index);
     }
+    if (command.kind === 'sales')
+      for (const intent of command.sales.map((_, offset) => -(command.first + offset)))
+        if (!this.recordedAt.has(intent)) this.recordedAt.set(intent, command.recordedAt);
     return true;
   }
 
@@ -93,6 +99,7 @@ export class Truth {
     }
     this.settlements.set(intent, settlement);
     if (settlement.kind === 'placed') this.orderCosts.set(settlement.number, this.costs.get(intent));
+    if (settlement.kind === 'placed') this.intentOfOrder.set(settlement.number, intent);
     const sale = this.sales.get(intent);
     if (settlement.kind === 'placed' && sale === undefined)
       this.world.violate(
@@ -237,6 +244,12 @@ export class Truth {
   costOf(number: number): number | undefined {
     const cents = this.orderCosts.get(number);
     return cents === undefined ? undefined : cents / 100;
+  }
+
+  /** The start of the minute in which an order was recorded according to the logs, in ms since the Unix epoch. */
+  timeOf(number: number): number | undefined {
+    const ms = this.recordedAt.get(this.intentOfOrder.get(number) ?? NaN);
+    return ms === undefined ? undefined : ms - (ms % 60_000);
   }
 
   private sold(sale: Sale, taken: Map<string, number>): void {

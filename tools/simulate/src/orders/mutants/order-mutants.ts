@@ -110,8 +110,8 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
       ],
       [
         `${order}/ledger/order-ledger.js`,
-        'const number = this.orders.place(sale);',
-        'this.orders.place(sale); const number = this.orders.proposed ?? this.orders.count - 1; this.orders.proposed = undefined;',
+        'const number = this.orders.place(sale, recordedAt);',
+        'this.orders.place(sale, recordedAt); const number = this.orders.proposed ?? this.orders.count - 1; this.orders.proposed = undefined;',
       ],
     ],
   },

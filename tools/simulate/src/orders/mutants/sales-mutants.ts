@@ -250,6 +250,26 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     edits: [[`${order}/ledger/unit-prices.js`, 'runs.push([number, priceCents]);', ';']],
   },
   {
+    name: 'order dated by log time',
+    description: 'An order gets the log time of its entry.',
+    rule: 'An order gets the time of the leader’s wall clock, because log time skips downtime.',
+    source: costSource,
+    breaks: 'Time Of Record',
+    likelySeed: 1,
+    edits: [
+      [`${order}/ledger/order-ledger.js`, '{ time, version, recordedAt }', '{ time, version, recordedAt: time }'],
+    ],
+  },
+  {
+    name: 'times left out of snapshots',
+    description: 'A replica forgets the times of its orders when it restores a snapshot.',
+    rule: 'A snapshot contains the times of its orders.',
+    source: costSource,
+    breaks: 'Time Of Record',
+    likelySeed: 1,
+    edits: [[`${order}/ledger/placed-orders.js`, 'new OrderTimes(times)', 'new OrderTimes()']],
+  },
+  {
     name: 'delivery without key',
     description: 'A retried delivery adds its units again.',
     rule: 'A delivery is proposed with its idempotency key.',

@@ -1,6 +1,7 @@
 import { isSameContent, type OrderRequest } from '@toystore/contracts';
 import type { Freshness } from '../checks/freshness.js';
 import { checkCost } from '../checks/order-cost.js';
+import { checkTime } from '../checks/order-time.js';
 import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Prng } from '../../world/prng.js';
@@ -149,8 +150,9 @@ export class Shoppers {
       try {
         const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(request));
         if (outcome.kind === 'placed') {
-          const { orderNumber: number, cost } = outcome;
+          const { orderNumber: number, cost, time } = outcome;
           this.receive(record, { kind: 'placed', number });
+          checkTime(this.store, `the response to ${request.key}`, { number, time });
           return checkCost(this.store, `the response to ${request.key}`, { number, cost });
         }
         if (outcome.kind === 'insufficient_stock' || outcome.kind === 'unknown_product')

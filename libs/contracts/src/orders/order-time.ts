@@ -1,0 +1,14 @@
+import { TextProperty } from '../validation/property.js';
+
+const example = '2027-01-04T02:31:00Z';
+
+/** Declares the optional `time` property of an order in a response. */
+export const TimeProperty = (): PropertyDecorator =>
+  TextProperty({
+    lengthMin: example.length,
+    lengthMax: example.length,
+    optional: true,
+    description:
+      'the minute in UTC in which the store recorded the order; present only if `include` names `time`, and only if the store has it',
+    example,
+  });
