@@ -106,7 +106,7 @@ export class LeaderTerm {
   }
 
   /** Waits for the retry delay that follows this number of consecutive failures. */
-  pauseAfter(failures: number): Promise<void> {
+  private pauseAfter(failures: number): Promise<void> {
     return pause(retryDelayMs(failures, Math.random(), this.ports.options.retry), this.signal);
   }
 

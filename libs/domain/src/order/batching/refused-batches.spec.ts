@@ -73,19 +73,37 @@ describe('a batch that the catalog refuses', () => {
     expect(catalog.stock.get('tux')).toBe(10 - keys.length);
   });
 
-  it('waits for the retry delay and logs nothing more until a sale succeeds, while the catalog stays reachable', async () => {
-    const pauses = jest.spyOn(LeaderTerm.prototype, 'pauseAfter');
+  it('costs each order at most three calls without a pause if the catalog refuses everything, and then none', async () => {
+    const pauses = jest.spyOn(LeaderTerm.prototype as unknown as { pauseAfter(): unknown }, 'pauseAfter');
+    const keys = Array.from({ length: 30 }, (_, position) => `k${position}`);
     onBatch(() => 400);
 
-    expect(await Promise.all(['a', 'b', 'c'].map(place))).toEqual(Array(3).fill(notPlaced('status 400')));
-    await until(() => pauses.mock.calls.length === 3, 'each further refusal has caused a pause');
-    expect([pauses.mock.calls, logged.length]).toEqual([[[1], [2], [3]], 1]);
-    expect(leader.service.reachability.consecutiveFailures).toBe(0);
+    const results = await Promise.all(keys.map(place));
+    const callCount = calls.length;
+    onBatch(() => 'go on');
+    for (let turn = 0; turn < 100; turn++) await new Promise(setImmediate);
+    await place('good');
 
+    expect(results).toEqual(keys.map(() => notPlaced('status 400')));
+    expect(callCount).toBeLessThanOrEqual(3 * keys.length);
+    expect([calls.slice(callCount), pauses.mock.calls]).toEqual([['good'], []]);
+    expect(leader.service.reachability.consecutiveFailures).toBe(0);
+  });
+
+  it('is logged at most once a minute, even if sales succeed in between', async () => {
+    let now = performance.now();
+    jest.spyOn(performance, 'now').mockImplementation(() => now);
     onBatch((keys) => (keys.includes('bad') ? 400 : 'go on'));
-    await place('d');
-    await place('bad');
-    expect([pauses.mock.calls.length, logged.length]).toEqual([3, 2]);
+    const counts = [];
+
+    for (const elapsedMs of [0, 0, 59_000, 1_001]) {
+      now += elapsedMs;
+      await place(`good ${counts.length}`);
+      await place('bad');
+      counts.push(logged.length);
+    }
+
+    expect(counts).toEqual([1, 1, 1, 2]);
   });
 
   it.each([401, 404, 429, 500])(

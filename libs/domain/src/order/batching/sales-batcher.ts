@@ -27,6 +27,7 @@ const holdPollMs = 2;
 
 /** These statuses concern the content of a batch, so the catalog would refuse every retry too. */
 const refusalStatuses: ReadonlySet<number> = new Set([400, 413, 422]);
+const refusalLogEveryMs = 60_000;
 
 /**
  * Places orders during one term, with one consensus round of the order log per order. It first sells the stock at the
@@ -53,9 +54,7 @@ export class SalesBatcher {
   /** The version of the catalog's data after the last sale. */
   private version: string | undefined;
   private isRecording = false;
-  /** The number of batches that the catalog has refused since the last sale. */
-  private refusalCount = 0;
-  private isPauseDue = false;
+  private refusalLoggedAt = -Infinity;
 
   constructor(
     private readonly term: LeaderTerm,
@@ -72,7 +71,6 @@ export class SalesBatcher {
   async run(): Promise<void> {
     while (!this.term.isOver) {
       if (this.session === undefined) await this.call((call) => this.requestSession(call));
-      else if (this.isPauseDue) await this.pauseAfterRefusal();
       else if (this.shouldSendBatch) await this.sellBatch(this.session);
       else await this.work.wait();
     }
@@ -243,7 +241,6 @@ export class SalesBatcher {
     switch (reply.kind) {
       case 'results':
         this.version = reply.version;
-        this.refusalCount = 0;
         this.pending.responded(reply.results);
         void this.record();
         return true;
@@ -268,22 +265,19 @@ export class SalesBatcher {
    * 2. It refuses the retry, for example after a restart with stricter validation.
    * 3. Rejecting A would tell its shopper that nothing was placed, although the stock is gone. Sending B alone as sale 7
    *    would return A's outcome, because the catalog recognizes a repeat by its number.
+   *
+   * No pause follows, because good orders wait behind the refused ones. An order is refused at most twice, so the number
+   * of calls stays proportional to the number of orders.
    */
   private onRefusal({ status, message }: UnexpectedAnswerError): void {
-    this.refusalCount += 1;
-    if (this.refusalCount === 1)
+    if (performance.now() - this.refusalLoggedAt >= refusalLogEveryMs) {
+      this.refusalLoggedAt = performance.now();
       this.term.ports.logger.error(
         `The catalog refuses a batch of orders. They are sent one at a time, and each that is refused alone fails: ${message}`,
       );
+    }
     this.pending.refused(status);
-    this.isPauseDue = this.refusalCount > 1;
     this.session = undefined;
-  }
-
-  /** The pause follows the opening of the session, so that it delays neither a rejection nor a `hold`. */
-  private pauseAfterRefusal(): Promise<void> {
-    this.isPauseDue = false;
-    return this.term.pauseAfter(this.refusalCount - 1);
   }
 
   /** Makes one call to the catalog, and waits for the retry delay if it fails. */
