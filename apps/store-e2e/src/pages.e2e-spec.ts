@@ -133,6 +133,65 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
+  it('a long name has the width of its card, and does not widen the /lab dashboard on a phone', async () => {
+    const name = 'Hand-painted stacking rainbow of solid beech wood for toddlers';
+    const page = await openPage();
+    await page.route('**/products*', (route) =>
+      route.fulfill({ json: { data: [{ name, price: 1234.5, quantity: 9 }] } }),
+    );
+    const widthOf = async (selector: string) => (await page.locator(selector).boundingBox())?.width;
+
+    await page.goto(sut.store.url);
+    expect(await widthOf('.toy-name')).toBe(await widthOf('.toy-facts'));
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.goto(sut.store.pageUrls[0] as string);
+    await page.locator('#toy option', { hasText: name }).waitFor({ state: 'attached' });
+
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
+    await page.close();
+  }, 120_000);
+
+  it('the shop says that a search has found nothing, and offers to clear it', async () => {
+    const page = await openPage();
+    await page.goto(sut.store.url);
+    const message = page.locator('#no-matches');
+
+    await page.locator('#search').fill('<b>yeti');
+    await message.waitFor();
+    expect(await message.innerText()).toContain('“<b>yeti”');
+    await page.getByRole('button', { name: 'Clear the search' }).click();
+
+    await page.locator('[data-name="fox"]').waitFor();
+    expect([await message.isVisible(), await page.locator('#search').inputValue()]).toEqual([false, '']);
+    await page.close();
+  }, 120_000);
+
+  it('the shop sends a checked box without a value as true, and other added inputs as text', async () => {
+    const page = await openPage();
+    await page.route('**/orders?*', (route) => route.fulfill({ json: { data: { order_number: 7 } } }));
+    await page.goto(sut.store.url);
+    const buy = page.locator('[data-name="fox"] .buy');
+    await buy.waitFor();
+    const inputs = `<input type="checkbox" name="gift" checked><input type="checkbox" name="unchecked">
+      <input type="checkbox" name="colour" value="on" checked><input type="radio" name="size" checked>
+      <input type="checkbox" name="disabled" checked disabled><input type="number" name="age" value="3"><input name="empty">`;
+    await page.evaluate(
+      `document.querySelector('[data-name="fox"] form').insertAdjacentHTML('afterbegin', ${JSON.stringify(inputs)})`,
+    );
+
+    const [request] = await Promise.all([page.waitForRequest('**/orders?*'), buy.click()]);
+
+    expect(request.postDataJSON()).toEqual({
+      name: 'fox',
+      quantity: 1,
+      gift: true,
+      colour: 'on',
+      size: 'on',
+      age: '3',
+    });
+    await page.close();
+  }, 120_000);
+
   it('the /lab dashboard gives no term the red of an error', async () => {
     const page = await openPage();
     await page.goto(sut.store.pageUrls[0] as string);

@@ -57,10 +57,20 @@ export class OrderForm {
     });
   }
 
-  /** The non-empty values of the form's fields other than the quantity, by field name. */
+  /**
+   * The non-empty values of the form's fields other than the quantity, by field name. A checked box without a `value`
+   * attribute is `true`, and every other value is text.
+   */
   get optionalContent(): OptionalContent {
-    const typed = [...new FormData(this.element)].map(([field, value]) => [field, String(value).trim()]);
-    return Object.fromEntries(typed.filter(([field, text]) => field !== 'quantity' && text !== '')) as OptionalContent;
+    const boxes = this.element.querySelectorAll<HTMLInputElement>('input[type=checkbox]:checked:not([value])');
+    const flags = new Set([...boxes].map(({ name }) => name));
+    const typed = [...new FormData(this.element)].map(([field, value]) => [
+      field,
+      flags.has(field) || String(value).trim(),
+    ]);
+    return Object.fromEntries(
+      typed.filter(([field, value]) => field !== 'quantity' && value !== ''),
+    ) as OptionalContent;
   }
 
   get hasFocus(): boolean {

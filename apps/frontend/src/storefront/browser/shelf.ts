@@ -15,6 +15,9 @@ interface ShelfElements {
   readonly list: HTMLElement;
   readonly search: HTMLInputElement;
   readonly count: HTMLElement;
+  readonly noMatches: HTMLElement;
+  readonly noMatchesText: HTMLElement;
+  readonly clearSearch: HTMLButtonElement;
   readonly more: HTMLButtonElement;
   readonly freshness: HTMLElement;
   readonly freshnessText: HTMLElement;
@@ -64,6 +67,11 @@ export class Shelf {
       else this.show();
     });
     this.elements.search.addEventListener('input', () => this.search(this.elements.search.value.trim()));
+    this.elements.clearSearch.addEventListener('click', () => {
+      this.elements.search.value = '';
+      this.elements.search.focus();
+      this.search('');
+    });
     this.query = this.elements.search.value.trim();
     void this.refresh();
   }
@@ -117,6 +125,8 @@ export class Shelf {
     this.showCards(products);
     const hasMore = products.length < matches.length || (!isSearch && this.loaded.hasMore);
     this.elements.more.hidden = !hasMore;
+    this.elements.noMatches.hidden = !isSearch || matches.length > 0 || this.loaded.hasMore;
+    this.elements.noMatchesText.textContent = `The store has no toy that matches “${this.query}”.`;
     const count = isSearch
       ? this.describeMatches(matches.length)
       : `${hasMore ? 'the first ' : ''}${countToys(products.length)}`;
