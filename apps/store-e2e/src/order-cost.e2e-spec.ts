@@ -6,7 +6,8 @@ import type { OrderOutcome } from '@toystore/contracts';
 import { parseOrderRecords } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
 
-describe('an order’s total price (the cost field)', () => {
+describe('an order’s cost', () => {
+  const startedAt = Date.now();
   let sut: StoreUnderTest;
   beforeAll(async () => {
     sut = await startStoreUnderTest({ stock: 1_000 });
@@ -32,7 +33,7 @@ describe('an order’s total price (the cost field)', () => {
     expect(await get('/orders/0?include=cost')).toBe('{"data":{"number":0,"name":"tux","quantity":3,"cost":29.97}}');
   });
 
-  it('is requested with ?include=cost, and any other value of include gets 400 without placing an order', async () => {
+  it('is requested with ?include=cost, and an unknown value of include gets 400 without placing an order', async () => {
     const responses = [
       await post('/orders?include=price', 'x'),
       await fetch(`${sut.store.url}/orders/0?include=price`),
@@ -47,10 +48,13 @@ describe('an order’s total price (the cost field)', () => {
       name: 'include',
       in: 'query',
       required: false,
-      schema: expect.objectContaining({ enum: ['cost'] }),
+      schema: expect.objectContaining({ enum: expect.arrayContaining(['cost', 'time', 'cost,time', 'time,cost']) }),
     });
     const operation = { parameters: expect.arrayContaining([include]) };
-    const withCost = { properties: { cost: { type: 'number' } }, required: expect.not.arrayContaining(['cost']) };
+    const withCost = {
+      properties: { cost: { type: 'number' }, time: { type: 'string' } },
+      required: expect.not.arrayContaining(['cost']),
+    };
 
     expect(JSON.parse(await get('/docs/openapi.json'))).toMatchObject({
       paths: { '/orders': { post: operation }, '/orders/{number}': { get: operation } },
@@ -70,10 +74,23 @@ describe('an order’s total price (the cost field)', () => {
     await sut.store.waitUntilReady({ limitMs: 60_000 });
   }, 180_000);
 
-  it('is written to orders.csv, and verification detects an altered cost', async () => {
+  it('can be requested together with the time, which a retry and a lookup repeat', async () => {
+    const { data } = (await (await post('/orders?include=time', 'first')).json()) as { data: { time: string } };
+    const { time } = data;
+
+    expect(data).toEqual({ order_number: 0, time: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:00Z$/) });
+    expect(Date.parse(time)).toBeGreaterThan(startedAt - 60_000);
+    expect(Date.parse(time)).toBeLessThanOrEqual(Date.now());
+    expect(await sut.shop.order(0, { include: 'time,cost' })).toMatchObject({ order: { cost: 29.97, time } });
+  });
+
+  it('is written to orders.csv before the time, and verification detects an altered cost', async () => {
     const fields = optionalFields.map(({ field }) => field).join();
     const gaps = ','.repeat(optionalFields.length - 1);
-    const csv = `\ufeffnumber,name,quantity,${fields},cost\n0,tux,3,${gaps},29.97\n1,tux,3,${gaps},0.30\n`;
+    const cell = async (number: number) =>
+      (JSON.parse(await get(`/orders/${number}?include=time`)).data.time as string).slice(0, 16).replace('T', ' ');
+    const rows = `0,tux,3,${gaps},29.97,${await cell(0)}\n1,tux,3,${gaps},0.30,${await cell(1)}\n`;
+    const csv = `\ufeffnumber,name,quantity,${fields},cost,time_utc\n${rows}`;
     const path = join(sut.dataDir, 'order-1', 'orders.csv');
     await until('the file has both orders', async () => (await readFile(path, 'utf8')) === csv);
 

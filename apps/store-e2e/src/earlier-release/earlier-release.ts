@@ -16,6 +16,8 @@ const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.u
  * tested ones during a rolling upgrade.
  */
 export const previousRelease = 9;
+/** The N in `fixtures/release-N.tar.gz` of commit eb51999, the last release without the times of orders. */
+export const releaseEb51999 = 10;
 /** The N in `fixtures/release-N.tar.gz` of commit 261264a, the last release without deliveries. */
 export const release261264a = 8;
 /** The N in `fixtures/release-N.tar.gz` of commit aecdfe7, whose change log has older functions. */

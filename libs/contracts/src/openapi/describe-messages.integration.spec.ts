@@ -6,11 +6,25 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { OrderAudit } from '../audit/order-audit.js';
 import { ClusterView } from '../cluster/cluster-view.js';
-import { OrderPlacedAnswer, PlaceOrderBody } from '../orders/place-order.js';
+import { OrderPlacedAnswer } from '../orders/place-order.js';
 import { ProblemDetails } from '../problem/problem-details.js';
 import { ProductList } from '../products/product-view.js';
+import { FreeTextProperty, IntegerProperty, ProductNameProperty } from '../validation/property.js';
 
 import { describeMessages } from './describe-messages.js';
+
+class Wrapping {
+  @FreeTextProperty({ lengthMax: 200, optional: true })
+  note?: string;
+}
+
+class Wish extends Wrapping {
+  @ProductNameProperty()
+  name!: string;
+
+  @IntegerProperty({ min: 1, max: 100_000, description: 'number of items to order', example: 3 })
+  quantity!: number;
+}
 
 @Controller()
 class StoreController {
@@ -28,7 +42,7 @@ class StoreController {
 
   @Post('orders')
   @ApiOkResponse({ type: OrderPlacedAnswer })
-  order(@Body() body: PlaceOrderBody): object {
+  order(@Body() body: Wish): object {
     return body;
   }
 }
@@ -50,7 +64,7 @@ describe('describeMessages (generates OpenAPI schemas from DTO classes)', () => 
   });
 
   it('describes a body with its validation rules', () => {
-    expect(schemas['PlaceOrderBody']).toEqual({
+    expect(schemas['Wish']).toEqual({
       type: 'object',
       required: ['name', 'quantity'],
       properties: {
