@@ -33,7 +33,7 @@ it('a store without times is upgraded, rolled back and upgraded again, with snap
   await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
   // A new toy's name appears only in the snapshots that are taken from here on.
   await store.under.store.importToys({ list: Buffer.from('name,quantity,price\nyo-yo,1,1.00\n'), apply: true });
-  const rolledBack = await store.place({ name: 'yo-yo', quantity: 1, key: 'rolled back' });
+  const rolledBack = await store.place({ name: 'yo-yo', quantity: 1, key: 'rolled-back' });
   await store.orderUntilSnapshots(replicas, '"yo-yo"');
   await store.expectEveryOrderOnce();
   await until('the files have no times', hasRow(/^.*,cost\n/));

@@ -10,7 +10,7 @@ import {
 } from '@toystore/contracts';
 import { BatchSpans } from '../../tracing/batch-spans.js';
 import { describeTooOld } from '../../upgrade/log-version.js';
-import type { OrderCommand } from '../ledger/order-command.js';
+import type { SalesCommand } from '../ledger/order-command.js';
 import { type CatalogCall, ErrorResponse, type LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
 import { type PendingOrder, PendingOrders } from './pending-orders.js';
@@ -308,7 +308,8 @@ export class SalesBatcher {
     this.isRecording = true;
     while (this.pending.soldCount > 0 && !this.term.isOver) {
       const { first, items } = this.pending.unrecorded(this.term.ports.options.batchMax);
-      const command: OrderCommand = {
+      // The optional fields are optional only in the entries of earlier releases.
+      const command: SalesCommand & Record<keyof SalesCommand, unknown> = {
         kind: 'sales',
         first,
         sales: items,

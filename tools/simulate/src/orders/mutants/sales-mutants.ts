@@ -255,7 +255,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     rule: 'An order gets the time of the leader’s wall clock, because log time skips downtime.',
     source: costSource,
     breaks: 'Time Of Record',
-    likelySeed: 1,
+    likelySeed: 22,
     edits: [
       [`${order}/ledger/order-ledger.js`, '{ time, version, recordedAt }', '{ time, version, recordedAt: time }'],
     ],
@@ -309,7 +309,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     description: 'An order receives the outcome of the sale that had its number in the refused batch.',
     rule: 'A refused batch is split only in a new session, because the catalog recognizes a repeat by its number alone.',
     breaks: 'Known Answers',
-    likelySeed: 63,
+    likelySeed: 121,
     where: 'refused batches',
     edits: [
       [
