@@ -87,7 +87,7 @@ const rules: { rule: string; mode: string; bug: PlantedBug; violation: string }[
     rule: 'a miss belongs to its request',
     mode: 'default',
     bug: ['cache-manager/awaited-sets.js', 'if (!this.byCaller.has(caller))', 'return; if (false)'],
-    violation: "[stale] Nest's interceptor",
+    violation: '[stale] a helper that awaits before get',
   },
   {
     rule: 'an invalidation covers every spelling of an ID',

@@ -234,7 +234,6 @@ const corrections: readonly Correction[] = [
     'a missed get in a route': { 'after the write': ['nothing (hit)', '11'], last: ['nothing (hit)', '11 (hit)'] },
   }),
   ...changes('A slow read stored its old value after del.', {
-    "a slow read through Nest's interceptor": { 'after the write': ['10', '11'] },
     'a slow read through a helper': { 'after the write': ['10', '11'] },
   }),
   ...changes('A route stayed stale if the writer spelled its ID differently.', {
