@@ -154,7 +154,7 @@ export class RouteSurvey {
       isCache(step) ? (cacheInterceptorOf(step)?.cache ?? cache) === cache : injectedCaches(step).length > 0,
     );
     if (first === -1 || first >= this.globalInterceptors().length) return [];
-    return steps('interceptor', 'on the route', bindings.slice(first + 1)).map(({ name }) => name);
+    return this.steps('interceptor', 'on the route', bindings.slice(first + 1)).map(({ name }) => name);
   }
 
   private globalInterceptors(): readonly unknown[] {
@@ -202,14 +202,38 @@ export class RouteSurvey {
       ...application.getGlobalRequestGuards(),
     ];
     return [
-      ...steps('guard', 'on the handler', bound<CanActivate>(GUARDS_METADATA, handler)),
-      ...steps('guard', 'on the controller', bound<CanActivate>(GUARDS_METADATA, controller)),
-      ...steps('guard', 'global', globalGuards),
-      ...steps('interceptor', 'on the handler', bound<NestInterceptor>(INTERCEPTORS_METADATA, handler)),
-      ...steps('interceptor', 'on the controller', bound<NestInterceptor>(INTERCEPTORS_METADATA, controller)),
-      ...steps('interceptor', 'global', this.globalInterceptors()),
+      ...this.steps('guard', 'on the handler', bound<CanActivate>(GUARDS_METADATA, handler)),
+      ...this.steps('guard', 'on the controller', bound<CanActivate>(GUARDS_METADATA, controller)),
+      ...this.steps('guard', 'global', globalGuards),
+      ...this.steps('interceptor', 'on the handler', bound<NestInterceptor>(INTERCEPTORS_METADATA, handler)),
+      ...this.steps('interceptor', 'on the controller', bound<NestInterceptor>(INTERCEPTORS_METADATA, controller)),
+      ...this.steps('interceptor', 'global', this.globalInterceptors()),
       ...sentByDecorator(handler).map((name) => ({ kind: 'decorator', where: 'on the handler', name }) as const),
     ];
+  }
+
+  /** Names the interceptors of the controller and of the handler in the order in which they run, without the cache's. */
+  ownInterceptorsOf({ controller, handler }: CachedRoute): readonly string[] {
+    const found = [controller, handler].flatMap((target) => bound(INTERCEPTORS_METADATA, target));
+    return this.steps('interceptor', 'on the route', found).map(({ name }) => name);
+  }
+
+  private steps(
+    kind: SkippedStep['kind'],
+    where: SkippedStep['where'],
+    found: readonly unknown[],
+  ): readonly SkippedStep[] {
+    return found
+      .filter((step) => step !== AutomaticInterceptor && step !== innermostInterceptor && !isCache(step))
+      .map((step) => ({ kind, where, name: nameOf(step) ?? this.describeUnnamed(kind, step) }));
+  }
+
+  /** The step may be a provider's instance, or Nest's wrapper for a request-scoped provider. */
+  private describeUnnamed(kind: SkippedStep['kind'], step: unknown): string {
+    const host = [...this.modules.values()].find(({ providers, injectables }) =>
+      [...providers.values(), ...injectables.values()].some((each) => each === step || each.instance === step),
+    );
+    return host === undefined ? `an unnamed ${kind}` : `an unnamed ${kind} of ${host.name}`;
   }
 }
 
@@ -218,22 +242,6 @@ export function sentByDecorator(handler: object): readonly string[] {
   return Object.entries({ '@Redirect': REDIRECT_METADATA, '@Render': RENDER_METADATA })
     .filter(([, metadata]) => Reflect.hasMetadata(metadata, handler))
     .map(([name]) => name);
-}
-
-/** Names the interceptors of the controller and of the handler in the order in which they run, without the cache's. */
-export function ownInterceptorsOf({ controller, handler }: CachedRoute): readonly string[] {
-  const found = [controller, handler].flatMap((target) => bound(INTERCEPTORS_METADATA, target));
-  return steps('interceptor', 'on the route', found).map(({ name }) => name);
-}
-
-function steps(
-  kind: SkippedStep['kind'],
-  where: SkippedStep['where'],
-  found: readonly unknown[],
-): readonly SkippedStep[] {
-  return found
-    .filter((step) => step !== AutomaticInterceptor && step !== innermostInterceptor && !isCache(step))
-    .map((step) => ({ kind, where, name: nameOf(step) }));
 }
 
 /**
@@ -272,13 +280,14 @@ function cacheInterceptorOf(step: unknown): CacheInterceptor | undefined {
   }, undefined);
 }
 
-function nameOf(step: unknown): string {
-  if (typeof step === 'function') return step.name;
-  return inspectProvider(() => {
+/** An object literal has no name, and Nest names the wrapper of a factory after its token, such as `APP_GUARD`. */
+function nameOf(step: unknown): string | undefined {
+  const found = inspectProvider(() => {
     const { name, constructor } = Object(step) as {
       readonly name?: unknown;
       readonly constructor?: { readonly name?: string };
     };
-    return typeof name === 'string' && name !== '' ? name : (constructor?.name ?? 'unnamed');
-  }, 'unnamed');
+    return typeof step === 'function' || (typeof name === 'string' && name !== '') ? name : constructor?.name;
+  }, undefined);
+  return typeof found === 'string' && !/^(Object$|APP_[A-Z]+ |$)/.test(found) ? found : undefined;
 }

@@ -69,8 +69,8 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - An empty body, if the method is HEAD.
  *
  * Such a response goes only to the request that produced it. Requests that were waiting for the same load each run the
- * handler themselves. They also do if the handler throws after its own client has disconnected. Such a run is
- * not a load, so `fillTimeoutMs` does not limit it.
+ * handler themselves. They also do if the handler throws after its own client has disconnected, unless theirs have too.
+ * Such a run is not a load, so `fillTimeoutMs` does not limit it.
  *
  * A request with a body bypasses the cache. Each language that nestjs-i18n resolves has its own entries.
  *

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 
 import { once } from 'node:events';
-import { get as httpGet, type IncomingMessage, type ServerResponse } from 'node:http';
+import { get as httpGet, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
@@ -33,12 +33,21 @@ describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) =
     }
     let nest: INestApplication | undefined;
     const { get, cache } = await startApplication({ controllers: [Reports] }, (app) => (nest = app));
-    const first = httpGet(`${await nest?.getUrl()}/report`, { agent: false }, (response) => response.resume());
-    first.on('error', () => undefined);
+    const url = `${await nest?.getUrl()}/report`;
+    const connect = () => httpGet(url, { agent: false }, (response) => response.resume()).on('error', () => undefined);
+    const first = connect();
     await until(() => runs === 1);
     const waiting = Promise.all([get('/report'), get('/report')]);
     await until(() => cache.stats().collapsed === 2);
-    return { get, cache, leave: () => first.destroy(), waiting, runs: () => runs };
+    return {
+      get,
+      cache,
+      connect,
+      server: nest?.getHttpServer() as Server,
+      leave: () => first.destroy(),
+      waiting,
+      runs: () => runs,
+    };
   }
 
   it.each<[string, FirstRun]>([
@@ -55,6 +64,25 @@ describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) =
     const { leave, waiting, runs } = await start(firstRun);
 
     leave();
+
+    expect(await waiting).toMatchObject([{ body: 'later' }, { body: 'later' }]);
+    expect(runs()).toBe(3);
+  });
+
+  it('runs the handler only for the waiting requests that still have a client', async () => {
+    const gate = createGate();
+    const { cache, connect, server, leave, waiting, runs } = await start((_, response) =>
+      Promise.all([once(response, 'close'), gate.passed]).then(() => Promise.reject(new Error('timed out'))),
+    );
+    let closed = 0;
+    server.on('connection', (socket) => socket.once('close', () => closed++));
+    const impatient = [connect(), connect(), connect()];
+    await until(() => cache.stats().collapsed === 5);
+    for (const request of impatient) request.destroy();
+    await until(() => closed === 3);
+
+    leave();
+    gate.open();
 
     expect(await waiting).toMatchObject([{ body: 'later' }, { body: 'later' }]);
     expect(runs()).toBe(3);

@@ -215,14 +215,16 @@ export class RouteRequest implements Exchange {
 
   /**
    * Responds after a lookup that produced no entry. If the load's result or error belongs to one client, the request
-   * that ran the load receives it, and each request that waited for the same load runs the handler itself.
+   * that ran the load receives it, and each request that waited for the same load runs the handler itself. A request
+   * whose outcome nobody awaits receives the error instead, so that a failing source gets no further work.
    */
   respondWithoutEntry(error: unknown): unknown {
     const { runtime, request } = this;
     if (!(error instanceof UnshareableResponse)) {
       if (!this.isDetached) this.output.setRouteHeaders();
       const owner = errorOwners.get(error as object) ?? this;
-      if (owner !== this) return lastValueFrom(this.passOn());
+      const isAwaited = this.isDetached || !hasClientLeft(request, this.response);
+      if (owner !== this && isAwaited) return lastValueFrom(this.passOn());
       return rejectAsHttp(error instanceof ThrownPrimitive ? error.cause : error);
     }
     logBypass(runtime, request, `${unshareableReasons[error.because]}.`);

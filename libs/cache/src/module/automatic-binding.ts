@@ -3,7 +3,7 @@ import { INTERCEPTORS_METADATA } from '@nestjs/common/constants.js';
 import { HttpAdapterHost, Reflector } from '@nestjs/core';
 
 import { bound } from '../fast-path/route-guards.js';
-import { ownInterceptorsOf, RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
+import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
 import { AutomaticInterceptor, innermostInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
@@ -33,7 +33,7 @@ export class AutomaticBinding {
     for (const route of routes) {
       route.host?.addInjectable({ provide: AutomaticInterceptor, useValue: interceptor }, 'interceptor');
       for (const handler of handlersOf(route)) prependInterceptor(route.controller, handler);
-      const others = ownInterceptorsOf(route);
+      const others = survey.ownInterceptorsOf(route);
       if (others.length === 0 || isWrapped(route)) continue;
       if (route.options.public === true) this.lookUpAfter(others, route);
       else

@@ -5,6 +5,7 @@ import {
   Controller,
   Get,
   Injectable,
+  Module,
   Scope,
   UseInterceptors,
   type CallHandler,
@@ -83,6 +84,31 @@ describe.each(adapters)('the warning about the interceptors that hits of public 
     );
 
     expect(warnings).toEqual([expect.stringContaining('Hits of Plain.list skip Audit.')]);
+  });
+
+  it.each([
+    ['a value', { useValue: { intercept: Passing.prototype.intercept } }],
+    ['a factory', { useFactory: () => ({ intercept: Passing.prototype.intercept }) }],
+    ['a request-scoped factory', { useFactory: () => new Passing(), scope: Scope.REQUEST }],
+  ])('names the module of an interceptor without a name, from %s', async (_, provider) => {
+    @Module({ providers: [{ provide: APP_INTERCEPTOR, ...provider }] })
+    class ContextModule {}
+
+    const { warnings } = await start({
+      imports: [ContextModule],
+      controllers: [Plain],
+      providers: globally(CacheInterceptor),
+    });
+
+    expect(warnings).toEqual([expect.stringContaining('skip an unnamed interceptor of ContextModule.')]);
+  });
+
+  it('mentions an interceptor that has neither a name nor a module', async () => {
+    const { warnings } = await start({ controllers: [Plain], providers: globally(CacheInterceptor) }, (app) =>
+      app.useGlobalInterceptors({ intercept: Passing.prototype.intercept }),
+    );
+
+    expect(warnings).toEqual([expect.stringContaining('Hits of Plain.list skip an unnamed interceptor.')]);
   });
 
   it.each<[string, Type, Type[]]>([
