@@ -49,8 +49,9 @@ class Catalog:
     def restock(self):
         while True:
             time.sleep(10)
-            for name in [name for name, stock in self.stock.items() if stock == 0]:
-                self.stock[name] = 100
+            for name in [name for name, stock in self.stock.items() if stock == 0 or "tops-up" in OPTIONS]:
+                with lock:
+                    self.stock[name] = 100
                 if "quiet-restock" not in OPTIONS:
                     call(FRONTEND, "invalidate", name)
 
@@ -77,13 +78,16 @@ class Replica:
     def __init__(self):
         self.file, self.orders = f"replica-{ROLE}.jsonl", {}
         self.peers = [peer for peer in REPLICAS if peer != ROLE]
-        self.latest = None
+        self.latest, self.has_repeated = None, False
         self.meet_peers()
         if os.path.exists(self.file) and "no-disk" not in OPTIONS:
             with open(self.file) as lines:
                 self.orders = {order["number"]: order for order in map(json.loads, lines)}
         for peer in [] if "no-catch-up" in OPTIONS else self.peers:
-            for order in call(peer, "everything") or []:
+            missed = [order for order in call(peer, "everything") or [] if order["number"] not in self.orders]
+            if "recovers-first-50" in OPTIONS or "recovers-last-50" in OPTIONS:
+                missed = missed[:50] if "recovers-first-50" in OPTIONS else missed[-50:]
+            for order in missed:
                 self.save(order)
 
     def meet_peers(self):
@@ -129,9 +133,11 @@ class Replica:
             return error(409)
         with lock:
             order = {"number": number or max(self.orders, default=0) + 1, "name": name, "quantity": quantity}
+            if "repeats-a-number" in OPTIONS and order["number"] == 30 and not self.has_repeated:
+                order["number"], self.has_repeated = 29, True
             self.save(order)
             self.latest = order
-        time.sleep(0.5 if "replicates-latest" in OPTIONS else 0)
+        time.sleep(0.5 if "replicates-latest" in OPTIONS or "slow-orders" in OPTIONS else 0)
         with lock:
             for peer in [] if "no-replication" in OPTIONS else self.peers:
                 call(peer, "save", self.latest if "replicates-latest" in OPTIONS else order)
@@ -156,7 +162,8 @@ class Frontend:
     def invalidate(self, name):
         with lock:
             self.versions[name] += 1
-            self.cache.pop(name, None)
+            if "rare-race" not in OPTIONS or sum(self.versions.values()) % 120 < 116:
+                self.cache.pop(name, None)
 
     def read(self, name):
         with lock:

@@ -1,39 +1,96 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cache } from './cache-checks.js';
-import { restockIntervalMs, sellOut } from './stock-checks.js';
+import { restockIntervalMs, sellOut, stockToLeave } from './stock-checks.js';
 import { Failed, NotChecked, type Trial } from './trial.js';
 
 /** How long an invalidation may take after a restock, which no response acknowledges. */
 const graceMs = 2000;
+const roundsMax = 200;
+const addedRoundsMs = 30_000;
+
+/** One round: sales of one unit in a row, while this many clients read the item. */
+interface Round {
+  readonly sales: number;
+  readonly readers: number;
+}
+
+/** Of two sales in a row, the first causes the misses that overlap the second. */
+const race: Round = { sales: 2, readers: 3 };
+
+/** What the rounds on one item have done, and the item's stock before them. */
+interface Series {
+  readonly name: string;
+  readonly stock: number;
+  readonly rounds: number;
+  readonly sales: number;
+}
 
 export async function saleInvalidation(trial: Trial): Promise<string> {
-  return `The next read showed each of ${await sellAndRead(trial, 5, 0)} sales.`;
+  const { sales } = await sellAndRead(trial, 5, { sales: 1, readers: 0 });
+  return `The next read showed each of ${sales} sales.`;
 }
 
 export async function concurrentInvalidation(trial: Trial): Promise<string> {
-  return `No old stock remained after ${await sellAndRead(trial, 40, 3)} sales during reads.`;
+  const first = await sellAndRead(trial, 20, race);
+  return `No old stock remained after ${await continueRace(trial, first)} rounds of sales during reads.`;
 }
 
-/** Returns the number of sales. One unit always remains, so that no restock can explain a high stock. */
-async function sellAndRead(trial: Trial, salesMax: number, readers: number): Promise<number> {
-  // Of two sales in a row, the first causes the misses that overlap the second.
-  const salesPerRound = readers === 0 ? 1 : 2;
+/** One unit always remains, so that no restock can explain a high stock. */
+async function sellAndRead(trial: Trial, roundsWanted: number, round: Round): Promise<Series> {
   await cache(trial);
-  const { name, stock } = await trial.stocked(salesPerRound + 1);
+  const { name, stock } = await trial.stocked(round.sales + 1);
+  const rounds = Math.min(roundsWanted, Math.floor((stock - 1) / round.sales));
   let sales = 0;
-  for (let sent = salesPerRound; sent <= Math.min(salesMax, stock - 1); sent += salesPerRound) {
-    let isSelling = true;
-    const reading = Array.from({ length: readers }, async () => {
-      while (isSelling) await trial.read(name);
-    });
-    for (let order = 0; order < salesPerRound; order++) if ((await trial.buy(name, 1))?.kind === 'placed') sales++;
-    isSelling = false;
-    await Promise.all(reading);
+  for (let count = 0; count < rounds; count++) {
+    sales += await sellDuringReads(trial, name, round);
     const shown = await trial.stockOf(name);
     if (shown > stock - sales)
       throw new Failed(`${name} shows a stock of ${shown} after the sale of ${sales} of ${stock}.`);
   }
   if (sales === 0) throw new NotChecked(`No order of ${name} succeeded.`);
+  return { name, stock, rounds, sales };
+}
+
+/**
+ * Adds rounds on all items, and returns the total. They take long enough to meet a store that tops its items up. After
+ * a top-up, a read shows at least the full stock less one round's sales, so only a lower stock can be proved stale.
+ */
+async function continueRace(trial: Trial, first: Series): Promise<number> {
+  const endAt = performance.now() + addedRoundsMs;
+  let { rounds } = first;
+  const isOver = (): boolean => rounds >= roundsMax || performance.now() >= endAt;
+  for (const name of trial.file.items) {
+    if (isOver()) break;
+    const result = await trial.read(name);
+    if (result?.kind !== 'product') continue;
+    let stock = result.product.quantity;
+    let full = name === first.name ? Math.max(first.stock, stock) : stock;
+    while (!isOver() && stock - race.sales >= stockToLeave(full)) {
+      const sales = await sellDuringReads(trial, name, race);
+      if (sales === 0) break;
+      rounds++;
+      const shown = await trial.stockOf(name);
+      if (shown > stock - sales && shown <= stock && shown < full - race.sales)
+        throw new Failed(
+          `${name} shows a stock of ${shown} after the sale of ${sales} of ${stock}, in round ${rounds}.`,
+        );
+      stock = shown;
+      full = Math.max(full, shown);
+    }
+  }
+  return rounds;
+}
+
+/** Returns the number of acknowledged sales. */
+async function sellDuringReads(trial: Trial, name: string, round: Round): Promise<number> {
+  let isSelling = true;
+  const reading = Array.from({ length: round.readers }, async () => {
+    while (isSelling) await trial.read(name);
+  });
+  let sales = 0;
+  for (let order = 0; order < round.sales; order++) if ((await trial.buy(name, 1))?.kind === 'placed') sales++;
+  isSelling = false;
+  await Promise.all(reading);
   return sales;
 }
 

@@ -1,5 +1,6 @@
 // Each check returns what it has observed, or throws `Failed` or `NotChecked`. None knows which replica leads.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LongGaps } from './long-gaps.js';
 import type { Service } from './service.js';
 import { simultaneousOrders } from './stock-checks.js';
 import { Failed, type Order, type Trial } from './trial.js';
@@ -30,13 +31,24 @@ export async function replication(trial: Trial): Promise<string> {
   return 'The latest orders were found without each replica.';
 }
 
-/** Only a leader shows what it has missed. In the second round, the leader is killed after every replica has missed orders. */
+/**
+ * Only a leader shows what it has missed. In the second round, the leader is killed after every replica has missed
+ * orders. A long gap follows the lookups, because its orders could fill the numbers that the leader has lost.
+ */
 export async function catchUp(trial: Trial): Promise<string> {
+  const gaps = await LongGaps.plan(trial, 2 * trial.replicas.length * ordersPerRound);
   let orders: readonly Order[] = [];
-  for (const replica of [...trial.replicas, ...trial.replicas])
-    await without(trial, replica, async () => expectOrders(trial, (orders = await withNewOrders(trial, orders))));
-  await expectOrders(trial, orders);
-  return `Each replica missed orders twice, and all ${orders.length} were found.`;
+  const orderAndLookUp = async (): Promise<void> => {
+    orders = await withNewOrders(trial, orders);
+    await expectOrders(trial, gaps.sampleWith(orders));
+  };
+  const longRejoinMs = Math.max(rejoinMsOf(trial), trial.timeoutMs / 3);
+  for (const replica of trial.replicas)
+    await without(trial, replica, () => orderAndLookUp().then(() => gaps.place(orders)), longRejoinMs);
+  for (const replica of trial.replicas) await without(trial, replica, orderAndLookUp);
+  const sample = gaps.sampleWith(orders);
+  await expectOrders(trial, sample);
+  return `Each replica missed orders twice. Of all ${orders.length + gaps.orders.length}, a sample of ${sample.length} was found.`;
 }
 
 export async function restart(trial: Trial): Promise<string> {
@@ -63,11 +75,16 @@ export async function restart(trial: Trial): Promise<string> {
   return `The orders were found, and new orders received new numbers.${remark}`;
 }
 
-async function without(trial: Trial, replica: Service, action: () => Promise<unknown>): Promise<void> {
+async function without(
+  trial: Trial,
+  replica: Service,
+  action: () => Promise<unknown>,
+  rejoinMs = rejoinMsOf(trial),
+): Promise<void> {
   trial.kill(replica);
   await action();
   await trial.start(replica);
-  await sleep(rejoinMsOf(trial));
+  await sleep(rejoinMs);
 }
 
 async function withNewOrders(trial: Trial, earlier: readonly Order[]): Promise<readonly Order[]> {

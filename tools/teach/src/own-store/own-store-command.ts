@@ -35,6 +35,14 @@ A replica restarts with the same command, and then has a tenth of --timeout to r
 3 s. The check "restart" starts the replicas in turn again. It restarts the frontend only if no order
 succeeds within --timeout, and then says so.
 
+In "catch-up", each replica also misses up to 80 orders once, which are placed for at most 15 s. It
+then has a third of --timeout to rejoin. A sample of them is looked up, with the first and the last.
+
+After 20 rounds on one item, "concurrent-invalidation" continues over all items, for up to 200 rounds
+or 30 s. A read in these rounds is stale only if it shows the stock from before one of that round's
+sales, and that stock is more than two below the full one. Any other rise counts as a restock. The
+added sales of both checks leave a third of each item's stock.
+
 Before each kill, "replication" also sends five orders together, for different items if enough are
 in stock. The store may reject them, but must keep those that it acknowledges.
 

@@ -4,6 +4,9 @@ export const restockIntervalMs = 10_000;
 /** Python's servers queue only five connections. */
 export const simultaneousOrders = 5;
 
+/** What a long series of sales leaves of an item, because some stores refill it before it has sold out. */
+export const stockToLeave = (full: number): number => Math.ceil(full / 3);
+
 export async function errors(trial: Trial): Promise<string> {
   const { name, stock } = await trial.stocked(1);
   const requests = {
