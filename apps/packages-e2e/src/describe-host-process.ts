@@ -43,6 +43,44 @@ export function describeHostProcess(parent: () => string): void {
     expect(await importing(subject)).toEqual({ changed: [], server: 'target' });
   });
 
+  it.each(['import', 'require'])(
+    'sees the exports, classes and metadata of the unbundled code with %s',
+    async (how) => {
+      const surfaceIn = async (place: string, format: string): Promise<object> =>
+        JSON.parse(
+          await run(folder, process.execPath, '--no-warnings', 'surface.cjs', place, format, ...entryPointsIn(folder)),
+        );
+
+      const bundled = await surfaceIn(folder, how);
+
+      expect(bundled).toHaveProperty(['@quorumkit/leader LeaderModule', 'name'], 'LeaderModule');
+      expect(bundled).toEqual(await surfaceIn(checkout, 'import'));
+    },
+  );
+
+  it('loads an optional peer only for the entry points that are about it', async () => {
+    const peersOf = async (entryPoint: string): Promise<string> => {
+      const loaded = await run(
+        folder,
+        process.execPath,
+        '-p',
+        `require('${entryPoint}'); Object.keys(require.cache).join()`,
+      );
+      const peers = ['pg', 'keyv', 'cache-manager', '@quorumkit/leader'].filter((name) => !entryPoint.startsWith(name));
+      return peers.filter((name) => loaded.includes(`node_modules/${name}/`)).join();
+    };
+    const found: Record<string, string> = {};
+    for (const entryPoint of entryPointsIn(folder)) found[entryPoint] = await peersOf(entryPoint);
+
+    expect(Object.entries(found).filter(([, peers]) => peers !== '')).toEqual([
+      ['@quorumkit/leader/postgres', 'pg'],
+      ['@quorumkit/leader/internal/testing', 'pg'],
+      ['@quorumkit/cache/cache-manager', 'keyv'],
+      ['@quorumkit/cache/leader', '@quorumkit/leader'],
+      ['@quorumkit/cache/postgres', 'pg'],
+    ]);
+  });
+
   it.each([
     ['Node.js', 'before', 'all.cjs'],
     ['Node.js', 'after', 'all.mjs'],
@@ -95,11 +133,15 @@ function urlOf(server: Server): string {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-async function writeSubjects(folder: string): Promise<void> {
-  const entryPoints = ['@quorumkit/raft', '@quorumkit/leader', '@quorumkit/cache'].flatMap((name) => {
+function entryPointsIn(folder: string): readonly string[] {
+  return ['@quorumkit/raft', '@quorumkit/leader', '@quorumkit/cache'].flatMap((name) => {
     const { exports } = JSON.parse(readText(folder, '../node_modules', name, 'package.json')) as { exports: object };
     return Object.keys(exports).flatMap((path) => (path.endsWith('.json') ? [] : posix.join(name, path)));
   });
+}
+
+async function writeSubjects(folder: string): Promise<void> {
+  const entryPoints = entryPointsIn(folder);
   const write = (subject: string, names: readonly string[], exports = ''): void => {
     writeFileSync(
       join(folder, `${subject}.cjs`),

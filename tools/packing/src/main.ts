@@ -1,7 +1,9 @@
 import { join, relative } from 'node:path';
 import { assemble } from './one-package/assemble.js';
 import { buildCommonJs } from './scoped-package/build-commonjs.js';
+import { bundlePackage } from './scoped-package/bundle-package.js';
 import { checkPackedFiles, restoreBuild, trimBuild } from './scoped-package/packed-build.js';
+import { insertBundles, removeBundles } from './scoped-package/packed-bundles.js';
 import { writeRegistryReadme, restoreReadme } from './scoped-package/packed-readme.js';
 import { isQuorumkit, readManifest } from './workspace-package.js';
 
@@ -12,14 +14,15 @@ const folder = relative(root, process.cwd()).replaceAll('\\', '/');
 const [, , command] = process.argv;
 switch (command) {
   case 'prepack':
+    restore(); // An earlier packing may have been interrupted.
     buildCommonJs(root, folder);
     // This puts a backup into `dist`, so it must precede the selection of the files.
     writeRegistryReadme(root, folder);
-    if (isQuorumkit(readManifest(process.cwd()))) prepareFiles();
+    if (isQuorumkit(readManifest(process.cwd()))) await prepareFiles();
     break;
   case 'postpack':
-    restoreReadme(root, folder);
-    restoreBuild(process.cwd());
+    if (!restore())
+      throw new Error(`A build changed ${folder} while it was packed. Do not use the tarball, and pack it again.`);
     break;
   case 'assemble':
     for (const library of ['libs/raft', 'libs/leader', 'libs/cache']) buildCommonJs(root, library);
@@ -30,14 +33,22 @@ switch (command) {
     process.exitCode = 2;
 }
 
-function prepareFiles(): void {
+async function prepareFiles(): Promise<void> {
   try {
+    insertBundles(process.cwd(), await bundlePackage(process.cwd()));
     trimBuild(process.cwd());
     checkPackedFiles(process.cwd());
   } catch (error) {
     // npm does not run `postpack` after a failed `prepack`.
-    restoreReadme(root, folder);
-    restoreBuild(process.cwd());
+    restore();
     throw error;
   }
+}
+
+/** @returns false if a build has replaced a bundle */
+function restore(): boolean {
+  restoreReadme(root, folder);
+  const wereIntact = removeBundles(process.cwd());
+  restoreBuild(process.cwd());
+  return wereIntact;
 }

@@ -8,7 +8,6 @@ const backupPath = 'dist/spec/README.md';
 
 /** Replaces a project's README with the version for the registry, until {@link restoreReadme} is called. */
 export function writeRegistryReadme(root: string, folder: string): void {
-  restoreReadme(root, folder); // An earlier packing may have been interrupted.
   const readme = join(root, folder, 'README.md');
   const text = readFileSync(readme, 'utf8');
   const repository = readManifest(root).repository?.url.replace(/^git\+|\.git$/g, '');

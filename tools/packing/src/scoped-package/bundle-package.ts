@@ -1,0 +1,72 @@
+import { isBuiltin } from 'node:module';
+import { join, posix, relative } from 'node:path';
+import { type OutputOptions, rolldown } from 'rolldown';
+import { type ExportTarget, readManifest } from '../workspace-package.js';
+
+/** The folder of each format's chunks, which hold the code that several entry points share. */
+export const chunksFolder = 'chunks';
+
+const formats: Readonly<Record<string, OutputOptions>> = {
+  dist: { format: 'esm' },
+  'dist/cjs': { format: 'cjs', strict: true, esModule: true, exports: 'named' },
+};
+
+/**
+ * Bundles a package's compiled entry points in both module formats. Within a format, each module is in one file, so
+ * all entry points share its classes and its state.
+ *
+ * @returns the code of each file, by its path in the project
+ * @throws Error if the package imports one that it does not declare
+ */
+export async function bundlePackage(project: string): Promise<ReadonlyMap<string, string>> {
+  const { exports = {}, dependencies, peerDependencies } = readManifest(project);
+  // Loading tslib as CommonJS defines each of its helpers as a global, so the bundles contain those that they use.
+  const declared = Object.keys({ ...dependencies, ...peerDependencies }).filter((name) => name !== 'tslib');
+  const isExternal = (id: string): boolean => isBuiltin(id) || declared.some((name) => `${id}/`.startsWith(`${name}/`));
+  const entryPoints = Object.values(exports).flatMap(esModuleOf);
+  const build = await rolldown({
+    input: Object.fromEntries(entryPoints.map((file) => [posix.relative('dist', file).replace(/\.js$/, ''), file])),
+    cwd: project,
+    platform: 'node',
+    tsconfig: false,
+    resolve: { alias: { tslib: 'tslib/tslib.es6.mjs' } },
+    external: isExternal,
+    preserveEntrySignatures: 'strict',
+    optimization: { inlineConst: false },
+  });
+  const files = new Map<string, string>();
+  for (const [folder, format] of Object.entries(formats)) {
+    const { output } = await build.generate({
+      ...format,
+      // The default is the name of one of the chunk's modules, which would mislead the reader of a stack trace.
+      chunkFileNames: `${chunksFolder}/shared.js`,
+      keepNames: true,
+      minify: false,
+      minifyInternalExports: false,
+      comments: { jsdoc: false, annotation: true, legal: true },
+    });
+    const chunks = output.filter((file) => file.type === 'chunk');
+    const foreign = chunks.flatMap(({ moduleIds, imports }) => [
+      ...moduleIds.filter((id) => isForeign(project, id)),
+      // The bundler keeps an import that it cannot resolve.
+      ...imports.filter((id) => !isExternal(id) && !chunks.some(({ fileName }) => fileName === id)),
+    ]);
+    if (foreign.length > 0)
+      throw new Error(
+        `${project} was not packed, because it uses ${foreign[0]}. Declare that package in package.json.`,
+      );
+    for (const { fileName, code } of chunks) files.set(`${folder}/${fileName}`, code);
+  }
+  await build.close();
+  return files;
+}
+
+/** The IDs of the bundler's own helpers begin with a null character. */
+function isForeign(project: string, id: string): boolean {
+  return !id.startsWith('\0') && !id.endsWith('tslib.es6.mjs') && relative(join(project, 'dist'), id).startsWith('..');
+}
+
+function esModuleOf(target: ExportTarget): readonly string[] {
+  const file = typeof target === 'object' && typeof target.import === 'object' ? target.import.default : undefined;
+  return typeof file === 'string' ? [file] : [];
+}
