@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { startPostgres } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import pg from 'pg';
 import { withApplicationOnPostgres, type ApplicationOnPostgres } from './following-postgres/application-on-postgres.js';
 import { compile, copyFixtures, readText, replaceOnce } from './fresh-application.js';
 import { exampleIn } from './readme-programs.js';
-import { RunningProgram } from './run.js';
+import { run, RunningProgram } from './run.js';
 
 /** The steps of a quick start: a file to save, and the list of the root module that receives its class. */
 const quickStarts = {
@@ -47,6 +48,23 @@ export async function expectCacheQuickStartToHit(application: string): Promise<v
   await compile(application, { isolatedModules: true });
 
   await withApplicationOnPostgres(application, 'dist/main.js', toysTable(), expectHitAndThenNewRow);
+}
+
+export async function expectSqlFileToInstallTriggers(application: string): Promise<void> {
+  await run(application, 'sh', '-ec', exampleIn('docs/cache/postgres.md', 'install-sql-file'));
+  const server = await startPostgres();
+  const client = new pg.Client(server.url);
+  try {
+    await client.connect();
+    await client.query(toysTable());
+    await client.query(`BEGIN; ${readText(application, 'cache.sql')}; COMMIT`);
+
+    const { rows } = await client.query('SELECT DISTINCT tgrelid::regclass::text AS name FROM pg_trigger');
+    expect(rows).toContainEqual({ name: 'toys' });
+  } finally {
+    await client.end();
+    await server.dispose();
+  }
 }
 
 export function toysTable(): string {

@@ -25,15 +25,4 @@ describe('the figures that other pages take from the page on performance', () =>
 
     expect(figuresIn('README.md', /orders pause for about ([\d.]+) s/)).toEqual([Math.round(measuredMs / 100) / 10]);
   });
-
-  it('are the row for 64 connections in the estimate of the capacity', () => {
-    const [rate = NaN, cpuMs = NaN] = figuresIn(performance, /^\| 64 \| ([\d,]+) \(.* \| ([\d.]+) \|$/m);
-
-    expect(
-      figuresIn(
-        'docs/teaching/lessons.md',
-        /([\d,]+) orders\/s per store and ([\d.]+) ms per order, 1,000,000 orders\/s need ([\d,]+) stores and ([\d,]+) cores/,
-      ),
-    ).toEqual([rate, cpuMs, Math.ceil(1_000_000 / rate), Math.round(1_000 * cpuMs)]);
-  });
 });

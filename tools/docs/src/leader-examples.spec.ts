@@ -64,9 +64,10 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     'jobs/nest/startup-schedules.integration.spec.ts',
     'nest/fencing/readme-fences.integration.spec.ts',
     '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
+    '../../../apps/leader-e2e/src/fenced-update.e2e-spec.ts',
   ];
   // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
-  const compiledElsewhere = ['nightly-report', 'digests', 'quick-start-imports'];
+  const compiledElsewhere = ['nightly-report', 'digests', 'quick-start-imports', 'retries', 'job-test'];
 
   const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));
 

@@ -21,13 +21,18 @@ const guides = pages.filter(
   (page) => /^(docs\/|README|CONTRIBUTING)/.test(page) && !unlimited.test(page) && !(page in referenceWords),
 );
 
-/** Counts like `wc -w`, so code counts too. */
-const wordsIn = (page: string): number => read(page).match(/\S+/g)?.length ?? 0;
+/** Code blocks do not count, so that no limit discourages an example. */
+const wordsOf = (text: string): number => text.replaceAll(/^ *```[^]*?^ *```/gm, '').match(/\S+/g)?.length ?? 0;
+const wordsIn = (page: string): number => wordsOf(read(page));
 
 const excess = (subject: string, words: number, wordsMax: number): string | undefined =>
   words > wordsMax ? `${subject} has ${words} words, and the limit is ${wordsMax}. ${advice}` : undefined;
 
 describe('the size of the pages', () => {
+  it('counts the prose around and between code blocks, but not the code', () => {
+    expect(wordsOf('One `two`\n\n```ts [a]\nlet a;\n```\n\nthree\n\n```sh\nls -l\n```\n\nfour\n')).toBe(4);
+  });
+
   it.each(guides)('is within the limit of a guide: %s', (page) => {
     expect(excess(page, wordsIn(page), guideWordsMax)).toBeUndefined();
   });

@@ -10,6 +10,7 @@ import { untilTrue } from '../counting.js';
 import { withApplicationOnPostgres } from '../following-postgres/application-on-postgres.js';
 import { packLibraries, readText, replaceOnce } from '../fresh-application.js';
 import { applyQuickStart, expectHitAndThenNewRow, toysTable } from '../quick-start.js';
+import { exampleIn } from '../readme-programs.js';
 import { run } from '../run.js';
 
 // The Nest CLI needs a newer Node.js than the workspace, so run this file with `npm run prove -- nest-new`.
@@ -36,7 +37,7 @@ import { run } from '../run.js';
   it.each([
     ['defaults', []],
     ['no-observe', ['--no-observe']],
-  ])('runs the job and serves the hit of both quick starts: %s', async (name, flags) => {
+  ])("runs both quick starts, and the manual's test of a job: %s", async (name, flags) => {
     const application = join(folder, name);
     await run(folder, 'npx', '--yes', '@nestjs/cli@latest', 'new', name, '--skip-install', ...flags);
     await run(application, 'npm', 'install', 'pg', '@types/pg', '@nestjs/config', ...libraries);
@@ -48,7 +49,10 @@ import { run } from '../run.js';
       "app.enableShutdownHooks();\nawait app.listen(process.env.PORT ?? 3000, '127.0.0.1')",
     );
     await writeFile(join(application, 'src/main.ts'), main);
+    await writeFile(join(application, 'src/invoices.service.ts'), exampleIn('docs/leader/jobs.md', 'retries'));
+    await writeFile(join(application, 'src/invoices.service.spec.ts'), exampleIn('docs/leader/testing.md', 'job-test'));
     await run(application, 'npm', 'run', 'build');
+    await run(application, 'npx', 'vitest', 'run', 'invoices');
 
     await withApplicationOnPostgres(
       application,
