@@ -36,7 +36,7 @@ export async function writeGrownStore(
     );
     sell({ kind: 'sales', term, till, first, recordedThrough: first - 1, orders: sales });
     const time = Math.round(startsAt + ((endsAt - startsAt) * first) / orders);
-    const command = { kind: 'sales', first, sales, version: `${term};${index - 1}` } as const;
+    const command = { kind: 'sales', first, sales, version: `${term};${index - 1}`, recordedAt: time } as const;
     ledger.apply({ index: index - 1, term, time, command });
   }
   const head = {
