@@ -69,6 +69,7 @@ describe('a store that is exported and imported', () => {
     ['ff3c7a8', 'export-3.toystore', 'data-12.json'],
     ['261264a', 'export-4.toystore', 'data-13.json'],
     ['4c524f4', 'export-5.toystore', 'data-14.json'],
+    ['eb51999', 'export-6.toystore', 'data-15.json'],
   ])(
     'has the orders, idempotency keys and stock of the data folder that release %s exported',
     async (_release, exported, verified) => {

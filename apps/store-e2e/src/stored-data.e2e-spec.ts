@@ -46,6 +46,7 @@ const formats = [
   { format: 12, about: 'written by release ff3c7a8', key: 'stored-0' },
   { format: 13, about: 'written by release 261264a', key: 'stored-0' },
   { format: 14, about: 'written by release 4c524f4, with a delivery', key: 'stored-0' },
+  { format: 15, about: 'written by release eb51999, without the times of orders', key: 'stored-0' },
 ];
 
 describe('a data folder that an earlier release has written', () => {

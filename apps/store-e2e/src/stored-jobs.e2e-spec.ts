@@ -259,22 +259,32 @@ for (const [release, place, isInstalled, open] of storagesWithCron) {
 }
 
 const storagesWithStack = [
-  ['in a folder', true, () => folderFrom('jobs-7.tar.gz')],
-  ['on PostgreSQL', hasPostgres, () => releasedDatabase('4c524f4')],
+  ['4c524f4', 'in a folder', true, () => folderFrom('jobs-7.tar.gz')],
+  ['4c524f4', 'on PostgreSQL', hasPostgres, () => releasedDatabase('4c524f4')],
+  ['eb51999', 'in a folder', true, () => folderFrom('jobs-8.tar.gz')],
+  ['eb51999', 'on PostgreSQL', hasPostgres, () => releasedDatabase('eb51999')],
 ] as const;
+const storedFailures = {
+  '4c524f4': { soonAfter: '2027-01-03T03:50:00Z', header: 'Error: bounce' },
+  eb51999: { soonAfter: '2027-01-04T06:10:00Z', header: 'Error: bounce 2' },
+};
 
-for (const [place, isInstalled, open] of storagesWithStack) {
-  (isInstalled ? describe : describe.skip)(`a failed run that the earlier release 4c524f4 has stored ${place}`, () => {
-    it('keeps its stack and its earlier errors, which the JSON of a list omits', async () => {
-      const clock = new ClockAfterStoring('2027-01-03T03:50:00Z');
-      const jobs = (await lead({ ...(await open()), clock }, Mails)).get(LeaderJobs);
-      const stack = 'Error: bounce\n    at Work.bounce (work.js:1:1)';
+for (const [release, place, isInstalled, open] of storagesWithStack) {
+  (isInstalled ? describe : describe.skip)(
+    `a failed run that the earlier release ${release} has stored ${place}`,
+    () => {
+      it('keeps its stack and its earlier errors, which the JSON of a list omits', async () => {
+        const { soonAfter, header } = storedFailures[release];
+        const clock = new ClockAfterStoring(soonAfter);
+        const jobs = (await lead({ ...(await open()), clock }, Mails)).get(LeaderJobs);
+        const stack = `${header}\n    at Work.bounce (work.js:1:1)`;
 
-      const [history, list] = [await jobs.history('mail', { id: 'bounced' }), await jobs.list()];
+        const [history, list] = [await jobs.history('mail', { id: 'bounced' }), await jobs.list()];
 
-      expect(history).toMatchObject([{ outcome: 'failed', error: 'bounce 2', stack, earlierErrors: ['bounce 1'] }]);
-      expect(list.find(({ id }) => id === 'bounced')?.last?.stack).toBe(stack);
-      expect(JSON.stringify(list)).not.toMatch(/work\.js|bounce 1/);
-    }, 120_000);
-  });
+        expect(history).toMatchObject([{ outcome: 'failed', error: 'bounce 2', stack, earlierErrors: ['bounce 1'] }]);
+        expect(list.find(({ id }) => id === 'bounced')?.last?.stack).toBe(stack);
+        expect(JSON.stringify(list)).not.toMatch(/work\.js|bounce 1/);
+      }, 120_000);
+    },
+  );
 }

@@ -15,6 +15,7 @@ const dumps = {
   ff3c7a8: 'postgres-4.sql.gz',
   '261264a': 'postgres-5.sql.gz',
   '4c524f4': 'postgres-6.sql.gz',
+  eb51999: 'postgres-7.sql.gz',
 };
 
 export type DumpedRelease = keyof typeof dumps;

@@ -7,7 +7,14 @@ import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
 import { EarlierRelease } from './earlier-release.js';
 
 /** The N in `fixtures/release-N.tar.gz` of each compared release. */
-const releases: Readonly<Record<string, number>> = { '0.3.0': 5, '0.4.0': 6, '0.5.0': 7, '0.6.0': 8, '0.7.0': 9 };
+const releases: Readonly<Record<string, number>> = {
+  '0.3.0': 5,
+  '0.4.0': 6,
+  '0.5.0': 7,
+  '0.6.0': 8,
+  '0.7.0': 9,
+  '0.8.0': 10,
+};
 const compiler = fileURLToPath(new URL('compile-cache-tests.mjs', import.meta.url));
 /** Programs in this folder resolve the packages of this checkout. */
 const scratch = fileURLToPath(new URL('../../../../node_modules/.cache', import.meta.url));
