@@ -53,7 +53,7 @@ export function describeHostProcess(parent: () => string): void {
 
       const bundled = await surfaceIn(folder, how);
 
-      expect(bundled).toHaveProperty(['@quorumkit/leader LeaderModule', 'name'], 'LeaderModule');
+      expect(bundled).toHaveProperty(['@quorumkit/leader LeaderModule', 'value', 'name'], 'LeaderModule');
       expect(bundled).toEqual(await surfaceIn(checkout, 'import'));
     },
   );

@@ -61,10 +61,12 @@ export class AutomaticBinding {
 
 /**
  * Returns the functions from which Nest may read the route's metadata. It takes the method from the instance, whose
- * proxy may return a wrapper with a copy of the metadata from the time at which the method was first read.
+ * proxy may return a wrapper with a copy of the metadata from the time at which the method was first read. A
+ * wrapper that is the instance's own property is left unbound, because it may check the caller and a hit would skip it.
  */
 function handlersOf({ host, controller, handler, methodName, options }: CachedRoute): ReadonlySet<object> {
-  const used: unknown = Reflect.get(Object(host?.controllers.get(controller as never)?.instance) as object, methodName);
+  const instance = Object(host?.controllers.get(controller as never)?.instance) as object;
+  const used: unknown = Object.hasOwn(instance, methodName) ? undefined : Reflect.get(instance, methodName);
   const isCopy = typeof used === 'function' && Reflect.getMetadata(cachedMetadata, used) === options;
   return new Set(isCopy ? [handler, used] : [handler]);
 }

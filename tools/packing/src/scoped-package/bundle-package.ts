@@ -1,6 +1,6 @@
 import { isBuiltin } from 'node:module';
 import { join, posix, relative } from 'node:path';
-import { type OutputOptions, rolldown } from 'rolldown';
+import { type OutputOptions, type RenderedChunk, rolldown } from 'rolldown';
 import { type ExportTarget, readManifest } from '../workspace-package.js';
 
 /** The folder of each format's chunks, which hold the code that several entry points share. */
@@ -8,8 +8,13 @@ export const chunksFolder = 'chunks';
 
 const formats: Readonly<Record<string, OutputOptions>> = {
   dist: { format: 'esm' },
-  'dist/cjs': { format: 'cjs', strict: true, esModule: true, exports: 'named' },
+  'dist/cjs': { format: 'cjs', strict: true, esModule: true, exports: 'named', intro: declareExports },
 };
+
+/** A getter that replaces an existing property stays configurable, which `jest.spyOn` needs. */
+function declareExports({ isEntry, exports }: RenderedChunk): string {
+  return isEntry ? exports.map((name) => `exports.${name} = undefined;`).join('\n') : '';
+}
 
 /**
  * Bundles a package's compiled entry points in both module formats. Within a format, each module is in one file, so
