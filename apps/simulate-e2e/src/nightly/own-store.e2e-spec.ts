@@ -118,8 +118,8 @@ describe('own-store', () => {
     ['no-replication', 'replication', 'was not found'],
     ['replicates-latest', 'replication', 'was not found'],
     ['no-catch-up', 'catch-up', 'Two orders received the number'],
-    ['recovers-first-50', 'catch-up', 'was not found'],
-    ['recovers-last-50', 'catch-up', 'was not found'],
+    ['recovers-oldest', 'catch-up', 'was not found'],
+    ['recovers-newest', 'catch-up', 'was not found'],
     ['no-disk', 'restart', 'Two orders received the number'],
     ['ten-orders', 'load', 'valid-responses'],
   ])('finds the bug %s with the check %s', async (bug, name, detail) => {

@@ -85,8 +85,8 @@ class Replica:
                 self.orders = {order["number"]: order for order in map(json.loads, lines)}
         for peer in [] if "no-catch-up" in OPTIONS else self.peers:
             missed = [order for order in call(peer, "everything") or [] if order["number"] not in self.orders]
-            if "recovers-first-50" in OPTIONS or "recovers-last-50" in OPTIONS:
-                missed = missed[:50] if "recovers-first-50" in OPTIONS else missed[-50:]
+            if "recovers-oldest" in OPTIONS or "recovers-newest" in OPTIONS:
+                missed = missed[:20] if "recovers-oldest" in OPTIONS else missed[-20:]
             for order in missed:
                 self.save(order)
 

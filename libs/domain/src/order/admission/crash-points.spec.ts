@@ -66,9 +66,12 @@ async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: Ord
 
   expect(result).toMatchObject({ kind: 'placed', orderNumber: 0 });
   const again = await shop(group, request);
-  expect(again).toEqual({ kind: 'placed', orderNumber: 0, replayed: true });
+  const time = group.replicas[0]?.machine.ledger.findOrder(0)?.time;
+  expect(again).toEqual({ kind: 'placed', orderNumber: 0, replayed: true, time });
   for (const { machine } of group.replicas) {
-    expect(machine.ledger.ordersFrom(0, 9)).toEqual([{ number: 0, name: request.name, quantity: request.quantity }]);
+    expect(machine.ledger.ordersFrom(0, 9)).toEqual([
+      { number: 0, name: request.name, quantity: request.quantity, time },
+    ]);
     expect(machine.ledger.soldDigest).toBe(catalog.soldDigest);
   }
   expect(catalog.stock.get(request.name)).toBe(10 - request.quantity);

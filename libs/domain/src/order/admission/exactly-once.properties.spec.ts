@@ -123,6 +123,7 @@ async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[],
           number: one.orderNumber,
           name: each.name,
           quantity: each.quantity,
+          time: one.time,
         });
       }
     }
