@@ -264,21 +264,26 @@ describe('GET /audit', () => {
 });
 
 describe('orders.csv', () => {
+  const header = `\ufeffnumber,name,quantity,${optionalFields.map(({ field }) => field).join()},cost,time_utc\n`;
+  /** What follows the note. The fake catalog reports no cost. */
+  const rest = `${','.repeat(optionalFields.length)},TIME\n`;
+
   async function csvWith(row: string) {
-    const read = () => (existsSync(order.ordersCsvPath) ? readFileSync(order.ordersCsvPath, 'utf8') : '');
+    const stored = () => (existsSync(order.ordersCsvPath) ? readFileSync(order.ordersCsvPath, 'utf8') : '');
+    const read = () => stored().replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d$/gm, 'TIME');
     await until(() => read().includes(row), `${row} is written`);
     return read();
   }
 
-  it('gets a row for each placed order', async () => {
+  it('gets a row with the time for each placed order', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 }, { 'idempotency-key': 'a' });
     await order.place({ name: 'fox', quantity: 1 }, { 'idempotency-key': 'b' });
 
-    expect(await csvWith('1,fox,1\n')).toBe('\ufeffnumber,name,quantity\n0,tux,2\n1,fox,1\n');
+    expect(await csvWith(`1,fox,1,${rest}`)).toBe(`${header}0,tux,2,${rest}1,fox,1,${rest}`);
   });
 
-  it('gains a note column with the first order that has a note, and escapes notes for spreadsheets', async () => {
+  it('escapes notes for spreadsheets', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 });
     await csvWith('0,tux');
@@ -286,10 +291,8 @@ describe('orders.csv', () => {
     for (const [key, note] of ['=1+1', '\t@x', 'a,"b"\nc', 'a\r=b', 'last'].entries())
       await order.place({ name: 'tux', quantity: 1, note }, { 'idempotency-key': `${key}` });
 
-    const fields = optionalFields.map(({ field }) => field).join();
-    const gaps = ','.repeat(optionalFields.length - 1);
     const notes = ['', "'=1+1", `"'\t@x"`, '"a,""b""\nc"', '"a\r=b"', 'last'];
-    const rows = notes.map((note, number) => `${number},tux,${number === 0 ? 2 : 1},${note}${gaps}\n`);
-    expect(await csvWith(`last${gaps}\n`)).toBe(`\ufeffnumber,name,quantity,${fields}\n${rows.join('')}`);
+    const rows = notes.map((note, number) => `${number},tux,${number === 0 ? 2 : 1},${note}${rest}`);
+    expect(await csvWith(`last${rest}`)).toBe(header + rows.join(''));
   });
 });

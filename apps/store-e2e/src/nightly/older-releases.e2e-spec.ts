@@ -131,7 +131,7 @@ describe('a store that records order costs, rolled back to the release 0bb942a t
     await store.expectEveryOrderOnce({ wasRolledBack: true });
     await until('only the other replicas have the first cost', async () => {
       const [lost, kept] = [await csv('order-1'), await csv('order-2')];
-      return lost.includes('\n0,tux,3,,\n') && kept.includes('\n0,tux,3,,29.97\n');
+      return /^0,tux,3,,,?$/m.test(lost) && kept.includes('\n0,tux,3,,29.97,');
     });
   }, 600_000);
 });
