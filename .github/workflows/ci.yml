@@ -6,45 +6,32 @@ on:
   pull_request:
   schedule:
     - cron: '17 2 * * *'
+  workflow_dispatch:
+    inputs:
+      commit:
+        description: Run npm run prove on this full commit hash or tag, instead of on the selected branch
+        type: string
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ inputs.commit || github.ref }}
   cancel-in-progress: true
 
 env:
-  CHECKS: ${{ github.event_name == 'schedule' && '.ci/prove' || '.ci/run' }}
+  CHECKS: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/prove' || '.ci/run' }}
 
 jobs:
-  test:
-    name: npm test (${{ matrix.os }}, Node.js ${{ matrix.node }})
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [ubuntu-latest, windows-latest, macos-latest]
-        node: [20, 24, 26]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm ci
-      - run: npm test
-      - run: npm run integration
-      - run: npm run demo
-
   plan:
-    name: List the parts of .ci/run, or of npm run prove at night
+    name: List the parts of .ci/run or of npm run prove
     runs-on: ubuntu-latest
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
       - uses: actions/checkout@v6
+        with:
+          ref: ${{ inputs.commit }}
       - id: list
         shell: bash
         run: |
@@ -62,16 +49,67 @@ jobs:
     timeout-minutes: 120
     # The scripts install Debian packages, and the tests create network namespaces and containers.
     container:
-      image: node:24-bookworm
+      image: node:20-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
-      - uses: mamba-org/setup-micromamba@v3
+        with:
+          ref: ${{ inputs.commit }}
+      - if: env.CHECKS == '.ci/prove'
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The image has npm 10, and the parts are tested with npm 11.
+      - run: npm install --global npm@11
       - run: npm ci
       - run: '"$CHECKS" "$PART"'
         env:
           PART: ${{ matrix.part }}
+
+  newer-node:
+    name: npm test (Node.js ${{ matrix.node }})
+    if: github.event_name != 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 24, 26]
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+      - run: npm test
+
+  # The project does not claim to work on these systems, so a failure is only a report.
+  other-systems:
+    name: npm test (${{ matrix.os }}, Node.js ${{ matrix.node }})
+    if: github.event_name == 'schedule'
+    continue-on-error: true
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+        node: [20, 24, 26]
+    runs-on: ${{ matrix.os }}
+    # A job that exceeds its own limit is cancelled instead of failed, so each long step has a limit.
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+        timeout-minutes: 10
+      - run: npm test
+        timeout-minutes: 25
+      - run: npm run integration
+        timeout-minutes: 40
+      - run: npm run demo
+        timeout-minutes: 5
