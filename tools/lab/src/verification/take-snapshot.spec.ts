@@ -71,6 +71,20 @@ describe('takeSnapshot, which reads the state of all toy store services once the
     expect(snapshot).toMatchObject({ kind: 'at-rest', replicas: [{ orders: placed }, { orders: placed }] });
   });
 
+  it('keeps one object for an order that the replicas list alike, and their own objects where they differ', async () => {
+    const dated = placed.map((order) => ({ ...order, time: '2027-01-04T02:31:00Z' }));
+    const differing = [dated[0], placed[1], { ...dated[2], time: '2027-01-04T02:32:00Z' }] as OrderView[];
+
+    const snapshot = await takeSnapshot({
+      catalog: catalog(3),
+      replicas: [replica('order-1', dated), replica('order-2', differing)],
+    });
+
+    const [one, other] = snapshot.kind === 'at-rest' ? snapshot.replicas.map(({ orders }) => orders) : [];
+    expect([one, other]).toEqual([dated, differing]);
+    expect(other?.[0]).toBe(one?.[0]);
+  });
+
   it('reports the store as busy while an order is still in progress', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { CatalogAudit, OrderAudit, OrderView } from '@toystore/contracts';
 import { messageOf } from '../lab-error.js';
 import { lacksFiles } from '../observation/lost-files.js';
@@ -65,9 +66,10 @@ async function readStates(members: StoreMembers): Promise<StoreSnapshot> {
   const catalog = copies === undefined ? await querySoleCatalog() : leadingCopy(copies)?.audit;
   if (reasons.length > 0 || catalog === undefined) return { kind: 'at-work', reasons, catalog, audits, unchecked };
 
+  const shared: OrderView[] = [];
   const replicas = await queryReplicas(async (peer) => ({
     audit: await auditReplica(peer),
-    orders: await listOrders(peer),
+    orders: await listOrders(peer, -1, shared),
   }));
   const after = await queryReplicas(auditReplica);
   if (reasons.length === 0 && !isUnchanged(audits, after))
@@ -95,8 +97,17 @@ async function auditCopy({ catalog }: ServicePeer): Promise<CatalogAudit> {
   throw new Error(response.detail);
 }
 
-/** The orders of one replica, page by page: all, or those with a number greater than `after`. */
-export async function listOrders({ orders }: ServicePeer, after = -1): Promise<readonly OrderView[]> {
+/**
+ * The orders of one replica, page by page: all, or those with a number greater than `after`.
+ *
+ * @param shared the first order that any replica listed at each position. It replaces an equal one, because three
+ *   copies of ten million orders exceed the default heap.
+ */
+export async function listOrders(
+  { orders }: ServicePeer,
+  after = -1,
+  shared: OrderView[] = [],
+): Promise<readonly OrderView[]> {
   const all: OrderView[] = [];
   for (;;) {
     const response = await orders.ordersAfter(all.at(-1)?.number ?? after, { deadlineMs });
@@ -104,7 +115,10 @@ export async function listOrders({ orders }: ServicePeer, after = -1): Promise<r
       throw new Error(
         response.kind === 'unavailable' ? response.detail : 'it lists orders only while it is the leader',
       );
-    for (const order of response.page.orders) all.push(order);
+    for (const order of response.page.orders) {
+      const first = (shared[all.length] ??= order);
+      all.push(isDeepStrictEqual(first, order) ? first : order);
+    }
     if (!response.page.more || response.page.orders.length === 0) return all;
   }
 }
