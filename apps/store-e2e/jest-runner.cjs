@@ -18,15 +18,19 @@ const paired = new Set(
 
 const isPaired = ({ path, context }) => paired.has(relative(context.config.rootDir, path));
 
-/** Runs the paired files first, and then every other file with the machine to itself. */
+/**
+ * Runs the paired files first, and then every other file with the machine to itself. `STORE_TESTS=paired` and
+ * `STORE_TESTS=serial` select one of these two sets.
+ */
 module.exports = class extends TestRunner {
   constructor(globalConfig, context) {
     super({ ...globalConfig, maxWorkers: Math.min(2, globalConfig.maxWorkers) }, context);
   }
 
   async runTests(tests, watcher, options) {
-    const together = tests.filter(isPaired);
-    const alone = tests.filter((test) => !isPaired(test));
+    const selected = process.env.STORE_TESTS;
+    const together = selected === 'serial' ? [] : tests.filter(isPaired);
+    const alone = selected === 'paired' ? [] : tests.filter((test) => !isPaired(test));
     await super.runTests(together, watcher, { ...options, serial: options.serial || together.length < 2 });
     await super.runTests(alone, watcher, { ...options, serial: true });
   }
