@@ -60,6 +60,7 @@ interface Setup {
   readonly modules?: readonly DynamicModule[];
   readonly settings?: JobSettings;
   readonly hasScheduleModule?: boolean;
+  readonly onError?: (text: string) => void;
   readonly instrument?: NestApplicationOptions['instrument'];
   readonly group?: Pick<GroupOptions, 'pauseJobs'> & Partial<Pick<GroupOptions, 'auth'>>;
 }
@@ -67,7 +68,15 @@ interface Setup {
 /** Starts a single-member group, on the same disk each time. Snapshots are frequent, so that a restart loads one. */
 export async function start(
   providers: Type[],
-  { names = ['main'], modules = [], settings = {}, hasScheduleModule = true, group, ...options }: Setup = {},
+  {
+    names = ['main'],
+    modules = [],
+    settings = {},
+    hasScheduleModule = true,
+    onError = nothing,
+    group,
+    ...options
+  }: Setup = {},
 ): Promise<void> {
   const groups = names.map((name) => ({
     name,
@@ -80,7 +89,7 @@ export async function start(
     limits: { snapshotEveryEntries: 2 },
     ...group,
   }));
-  const logger = { log: nothing, warn: (text: string) => void warnings.push(text), error: nothing };
+  const logger = { log: nothing, warn: (text: string) => void warnings.push(text), error: onError };
   const imports = [
     ...(hasScheduleModule ? [ScheduleModule.forRoot()] : []),
     LeaderModule.forRoot({ groups, logger, metrics: false, jobs: settings }),

@@ -11,7 +11,7 @@ export type JobEndedMethod = (ended: JobEnded) => unknown;
  * logged.
  *
  * The method is called for both recorded and unrecorded jobs. It is not called for a missed due time, or for an attempt
- * whose process died.
+ * whose process died. It runs outside the context that `@AroundJob` wrappers gave the attempt.
  *
  * @param group - The group whose jobs to observe. Default: all groups.
  * @example

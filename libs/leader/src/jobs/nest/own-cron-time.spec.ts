@@ -1,13 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
 import { CronJob, CronTime } from 'cron';
 import { RecordedCronJob } from './recorded-cron-job.js';
+import { StartupContext } from '../startup-context.js';
 import { UnrecordedCronJob } from './unrecorded-cron-job.js';
 
 /** Has the fields of a `CronTime` but not its class, like one from another copy of `cron`. */
 const foreign = (time: CronTime): CronTime => ({ ...time }) as CronTime;
 
 describe.each([RecordedCronJob, UnrecordedCronJob])('setTime() of the CronJob subclass %p', (Job) => {
-  const job = (): CronJob => new Job(new CronJob('0 0 * * *', () => undefined), () => Promise.resolve());
+  const job = (): CronJob =>
+    new Job(new CronJob('0 0 * * *', () => undefined), () => Promise.resolve(), new StartupContext());
 
   it.each([
     ['a time zone', new CronTime('0 0 7 1 1 *', 'Asia/Tokyo')],

@@ -1,0 +1,17 @@
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+
+/**
+ * The async context in which the application started. Scheduled attempts begin in it, so that none inherits the user or
+ * the transaction of the request that woke the scheduler, started a cron job or loaded a module.
+ */
+export class StartupContext {
+  private enter = AsyncLocalStorage.snapshot();
+
+  /** Called once, when the application starts. */
+  capture(): void {
+    this.enter = AsyncLocalStorage.snapshot();
+  }
+
+  /** Runs a function in a copy of the context, because before Node.js 24, `enterWith` would change the snapshot. */
+  readonly inCopy = <T>(work: () => T): T => this.enter(() => new AsyncResource('LeaderJob').runInAsyncScope(work));
+}
