@@ -69,8 +69,12 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - An empty body, if the method is HEAD.
  *
  * Such a response goes only to the request that produced it. Requests that were waiting for the same load each run the
- * handler themselves. They also do if the handler throws after its own client has disconnected, unless theirs have too.
- * Such a run is not a load, so `fillTimeoutMs` does not limit it.
+ * handler themselves. Such a run is not a load, so `fillTimeoutMs` does not limit it.
+ *
+ * The waiting requests also run the handler if its error belongs to the request that ran it. That applies to a 4xx other
+ * than 404 and 410, and to any error after the handler has set a status or a header, or after its client has
+ * disconnected. A waiting request whose own client has disconnected fails with a 503 instead, which reveals nothing of
+ * that error. Exception filters and outer interceptors receive that 503.
  *
  * A request with a body bypasses the cache. Each language that nestjs-i18n resolves has its own entries.
  *

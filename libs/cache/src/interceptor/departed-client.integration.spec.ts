@@ -3,9 +3,22 @@ import 'reflect-metadata';
 import { once } from 'node:events';
 import { get as httpGet, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
+import { inspect } from 'node:util';
 
 import { describe, expect, it } from '@jest/globals';
-import { Controller, Get, Req, Res, UseInterceptors, type INestApplication } from '@nestjs/common';
+import {
+  Controller,
+  ForbiddenException,
+  Get,
+  NotFoundException,
+  Req,
+  Res,
+  UseInterceptors,
+  type HttpException,
+  type INestApplication,
+  type NestInterceptor,
+} from '@nestjs/common';
+import { finalize, shareReplay, tap, type Observable } from 'rxjs';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { createGate } from '../testing/gate.js';
@@ -122,4 +135,87 @@ describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) =
 
     expect([await waiting, runs()]).toMatchObject([[{ status: 500 }, { status: 500 }], 1]);
   });
+});
+
+describe.each(adapters)("a request that waits for another user's load and disconnects, on %s", (_, adapter) => {
+  const startApplication = routeApplication(adapter);
+
+  type Failure = (ann: { setHeader(): unknown; leave(): Promise<unknown> }) => unknown;
+
+  /** Ann loads and Bob waits. Bob then sends his request again, and an interceptor lets both share one execution. */
+  async function reloadDuring(fail: Failure) {
+    const gate = createGate();
+    const executions = new Map<unknown, Observable<unknown>>();
+    const errors: Record<string, unknown> = {};
+    const counts = { arrivals: 0, departures: 0, runs: 0 };
+    const sharing: NestInterceptor = {
+      intercept(context, next) {
+        const user = context.switchToHttp().getRequest<IncomingMessage>().headers.authorization ?? '';
+        const execution =
+          executions.get(user) ??
+          next.handle().pipe(
+            tap({ error: (error: unknown) => (errors[user] = error) }),
+            finalize(() => executions.delete(user)),
+            shareReplay(1),
+          );
+        executions.set(user, execution);
+        counts.arrivals += 1;
+        return execution;
+      },
+    };
+    @Controller('report')
+    @UseInterceptors(sharing, CacheInterceptor)
+    class Reports {
+      @Get() @Cached({ public: true }) async find(@Res({ passthrough: true }) reply: unknown) {
+        counts.runs += 1;
+        await gate.passed;
+        throw await fail({
+          setHeader: () => void nest.getHttpAdapter().setHeader(reply, 'x-account', 'ann'),
+          leave: () => (ann.destroy(), until(() => counts.departures === 2)),
+        });
+      }
+    }
+    let nest!: INestApplication;
+    const { get, cache } = await startApplication({ controllers: [Reports] }, (app) => (nest = app));
+    (nest.getHttpServer() as Server).on('connection', (socket) => socket.once('close', () => counts.departures++));
+    const url = `${await nest.getUrl()}/report`;
+    const connect = (authorization: string) =>
+      httpGet(url, { agent: false, headers: { authorization } }, (each) => each.resume()).on('error', () => undefined);
+
+    const ann = connect('ann');
+    await until(() => counts.runs === 1);
+    const bob = connect('bob');
+    await until(() => cache.stats().collapsed === 1);
+    bob.destroy();
+    await until(() => counts.departures === 1);
+    const reloaded = get('/report', { authorization: 'bob' });
+    await until(() => counts.arrivals === 3);
+    gate.open();
+    return { response: await reloaded, errors, runs: counts.runs };
+  }
+
+  const secret = 'ann@example.com is suspended';
+
+  it.each<[string, unknown, Failure]>([
+    ['is a 403', new ForbiddenException(secret), () => undefined],
+    ['follows a header', new Error(secret), (ann) => ann.setHeader()],
+    ['is a string that follows a header', secret, (ann) => ann.setHeader()],
+    ["follows the departure of that user's client", new Error(secret), (ann) => ann.leave()],
+  ])('receives a neutral 503 without running the handler if the error %s', async (_, error, prepare) => {
+    const { response, errors, runs } = await reloadDuring(async (ann) => (await prepare(ann), error));
+
+    expect([response.status, (errors['bob'] as HttpException).cause, runs]).toEqual([503, undefined, 1]);
+    expect(inspect([response, errors['bob']], { depth: null, showHidden: true })).not.toContain(secret);
+    expect(errors['ann']).toBe(error);
+  });
+
+  it.each([new Error('The supplier is down.'), new NotFoundException()])(
+    'receives an error that has no owner: %s',
+    async (error) => {
+      const { errors, runs } = await reloadDuring(() => error);
+
+      expect(errors['bob']).toBe(error);
+      expect(runs).toBe(1);
+    },
+  );
 });

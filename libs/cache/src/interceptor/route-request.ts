@@ -38,7 +38,7 @@ import { audienceOf } from './route-audience.js';
 import { learnVary } from './route-headers.js';
 import type { Route } from './route-identity.js';
 import { handlerResult, runHandler, type Exchange } from './run-handler.js';
-import { isAboutRequest, isServerFault, rejectAsHttp } from './served-errors.js';
+import { isAboutRequest, isServerFault, rejectAsHttp, rejectDepartedWaiter } from './served-errors.js';
 import { HandlerCall, observeIn } from './unwrapped-handler.js';
 import { WrappedCall } from './wrapped-call.js';
 
@@ -216,7 +216,7 @@ export class RouteRequest implements Exchange {
   /**
    * Responds after a lookup that produced no entry. If the load's result or error belongs to one client, the request
    * that ran the load receives it, and each request that waited for the same load runs the handler itself. A request
-   * whose outcome nobody awaits receives the error instead, so that a failing source gets no further work.
+   * whose outcome nobody awaits receives a 503 instead, so that a failing source gets no further work.
    */
   respondWithoutEntry(error: unknown): unknown {
     const { runtime, request } = this;
@@ -224,7 +224,7 @@ export class RouteRequest implements Exchange {
       if (!this.isDetached) this.output.setRouteHeaders();
       const owner = errorOwners.get(error as object) ?? this;
       const isAwaited = this.isDetached || !hasClientLeft(request, this.response);
-      if (owner !== this && isAwaited) return lastValueFrom(this.passOn());
+      if (owner !== this) return isAwaited ? lastValueFrom(this.passOn()) : rejectDepartedWaiter();
       return rejectAsHttp(error instanceof ThrownPrimitive ? error.cause : error);
     }
     logBypass(runtime, request, `${unshareableReasons[error.because]}.`);

@@ -25,3 +25,13 @@ export function rejectAsHttp(error: unknown): never {
     throw new CacheProblem(504, 'Gateway Timeout', error.message, { cause: error });
   throw error;
 }
+
+/**
+ * Ends a request whose client has left while it waited for a load that failed with another request's error. That error
+ * is not the cause, because filters would log it for this request, and an interceptor may pass it to a connected client.
+ */
+export function rejectDepartedWaiter(): never {
+  const detail =
+    'The client disconnected while this request waited for the result of another, which could not be shared. The handler did not run for this request; try again.';
+  throw new CacheProblem(503, 'Service Unavailable', detail, { retryAfterSeconds: 1 });
+}
