@@ -2,6 +2,7 @@ import 'reflect-metadata';
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { runInNewContext } from 'node:vm';
 
 import { describe, expect, it } from '@jest/globals';
 import { Controller, Get, Inject, Scope, UseInterceptors, type CallHandler, type Provider } from '@nestjs/common';
@@ -30,6 +31,20 @@ const perRequest = (useFactory: () => object): Provider => ({ provide: 'state', 
 
 class Privacy {
   hidesEmail = false;
+}
+
+class Fields extends Set<string> {
+  isStrict = false;
+}
+
+class Opaque extends Set<string> {
+  override [Symbol.iterator]() {
+    return new Set<string>().values();
+  }
+}
+
+function forwarding(set: Set<string>): Set<string> {
+  return new Proxy(set, { get: (target, name) => (Reflect.get(target, name) as () => unknown).bind(target) });
 }
 
 describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapter) => {
@@ -82,6 +97,39 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
       expect(warnings()).toEqual([expect.stringContaining('because "state.hidesEmail" changed')]);
     });
 
+    describe.each<[string, (hidden: string[]) => object, (state: never) => Set<string>]>([
+      ['in a provider', (hidden) => ({ hidden: new Set(hidden) }), (state: State) => state['hidden'] as never],
+      ['that is a provider', (hidden) => new Set(hidden), (state) => state],
+      ['whose subclass is a provider', (hidden) => new Fields(hidden), (state) => state],
+      ['that hides its members', (hidden) => ({ hidden: new Opaque(hidden) }), ({ hidden }) => hidden],
+      ['behind a proxy', (hidden) => ({ hidden: forwarding(new Set(hidden)) }), ({ hidden }) => hidden],
+      ['of another realm', (hidden) => runInNewContext('({ set: new Set(hidden) })', { hidden }), ({ set }) => set],
+    ])('with a Set %s', (_where, create, setOf) => {
+      const startWith = (hidden: string[], change: (set: Set<string>) => unknown) =>
+        start<never>({
+          state: perRequest(() => create(hidden)),
+          handler: (state) => void change(setOf(state)),
+          outer: (body, state) => ({ ...(body as State), isHidden: setOf(state).has('email') }),
+        });
+
+      it.each<[string, string[], (set: Set<string>) => unknown, boolean]>([
+        ['adds', [], (set) => set.add('email'), true],
+        ['replaces', ['phone'], (set) => set.delete('phone') && set.add('email'), true],
+        ['deletes', ['email'], (set) => set.delete('email'), false],
+      ])('has no hits if the handler %s a member', async (_how, hidden, change, isHidden) => {
+        const { body, warnings } = await startWith(hidden, change);
+
+        expect([await body(name), await body(name)]).toEqual([1, 2].map((call) => ({ call, isHidden })));
+        expect(warnings()).toEqual([expect.stringMatching(/because "state(\.\w+)?\.0" changed/)]);
+      });
+
+      it('has hits if the handler leaves the members as they are', async () => {
+        const { body } = await startWith(['email'], (set) => set.add('email'));
+
+        expect([await body(name), await body(name)]).toEqual([1, 1].map((call) => ({ call, isHidden: true })));
+      });
+    });
+
     it("notices a change to another entry of the tracer's store", async () => {
       const { body, warnings } = await start<AsyncLocalStorage<Map<string, State>>>({
         state: { provide: 'state', useExisting: AsyncLocalStorage },
@@ -115,6 +163,31 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
       const { body } = await start({ state: perRequest(create), handler: (s) => void change(s), isObserved: false });
 
       expect([await body(), await body()]).toEqual([{ call: 1 }, { call: 2 }]);
+    });
+
+    it.each<[string, () => object, (state: never) => unknown, number]>([
+      ['notices a property of a subclass of Set', () => new Fields(), (set: Fields) => (set.isStrict = true), 2],
+      [
+        'notices a property behind a proxy of a Set that cannot be iterated',
+        () => new Proxy(new Fields(), {}),
+        (set: Fields) => (set.isStrict = true),
+        2,
+      ],
+      [
+        'compares a Set no deeper than an array',
+        () => ({ loader: { keys: [], seen: new Set() } }),
+        ({ loader }: { loader: { keys: string[]; seen: Set<string> } }) =>
+          loader.keys.push('a') && loader.seen.add('a'),
+        1,
+      ],
+    ])('%s', async (_what, create, change, call) => {
+      const { body } = await start<never>({
+        state: perRequest(create),
+        handler: (state) => void change(state),
+        isObserved: false,
+      });
+
+      expect([await body(), await body()]).toEqual([{ call: 1 }, { call }]);
     });
 
     it.each<[string, (count: number) => unknown, number]>([
