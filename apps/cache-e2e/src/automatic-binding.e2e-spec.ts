@@ -1,12 +1,18 @@
 import 'reflect-metadata';
 
+import { setImmediate } from 'node:timers/promises';
+
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   Controller,
   Get,
+  Header,
   Module,
   Scope,
+  SetMetadata,
+  UseGuards,
   UseInterceptors,
+  type CanActivate,
   type INestApplication,
   type ModuleMetadata,
   type NestInterceptor,
@@ -29,6 +35,19 @@ function signing(name: string): NestInterceptor {
   let calls = 0;
   return { intercept: (_, next) => next.handle().pipe(map((steps: string[]) => [...steps, `${name} ${++calls}`])) };
 }
+
+type Methods = Record<string, () => unknown>;
+
+function decorate(holder: object, name: string, ...decorators: MethodDecorator[]): void {
+  for (const decorator of decorators) decorator(holder, name, { value: Reflect.get(holder, name) });
+}
+
+/** Admits a request only if its `User-Agent`, which is not part of the key, is the role in the handler's metadata. */
+const roleGuard: CanActivate = {
+  canActivate: (context) =>
+    context.switchToHttp().getRequest<{ headers: Record<string, string> }>().headers['user-agent'] ===
+    Reflect.getMetadata('role', context.getHandler()),
+};
 
 function isCalledThroughInterceptors(): boolean {
   return /transformDeferred/.test(new Error().stack ?? '');
@@ -127,6 +146,102 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       await get(path);
 
       expect(await get(path)).toEqual(expected);
+    });
+
+    describe.each([true, false])('if metadata is added at startup (instrument: %s)', (isInstrumented) => {
+      type Moment = 'main.ts' | 'an earlier configure()' | 'a later configure()' | 'a configure() that awaits';
+      const moments: Moment[] = [
+        'main.ts',
+        'an earlier configure()',
+        'a later configure()',
+        'a configure() that awaits',
+      ];
+
+      async function startChanging(Shop: Type, moment: Moment, change: (instance: Methods) => void) {
+        const changeAt = (now: Moment) => void (now === moment && change(app.get<Methods>(Shop)));
+        @Module({})
+        class Earlier {
+          configure = () => changeAt('an earlier configure()');
+        }
+        @Module({})
+        class Later {
+          async configure() {
+            changeAt('a later configure()');
+            await setImmediate();
+            changeAt('a configure() that awaits');
+          }
+        }
+        const database = followPostgres(server.url, { tables: 'all', install: true });
+        const cache = CoherentCacheModule.forRoot({ database, metrics: false });
+        @Module({ imports: [Earlier, cache, Later], controllers: [Shop] })
+        class Root {}
+        const warnings: string[] = [];
+        const logger = { log: () => undefined, error: () => undefined, warn: (line: string) => warnings.push(line) };
+        const instrumented = isInstrumented && { instrument: createObserveModule().ObserveInstrument };
+        const app = await NestFactory.create(Root, adapterOf(platform), { logger, ...instrumented });
+        apps.push(app);
+        changeAt('main.ts');
+        await app.listen(0, '127.0.0.1');
+        const url = await app.getUrl();
+        async function get(path: string, role = 'guest') {
+          const response = await fetch(`${url}/${path}`, { headers: { 'user-agent': role } });
+          const { status, headers } = response;
+          const isHit = /; ?hit/.test(headers.get('cache-status') ?? '');
+          return { status, isHit, policy: headers.get('x-policy'), body: await response.json() };
+        }
+        return { get, warnings: warnings.filter((line) => line.includes('Shop.')) };
+      }
+
+      describe.each(moments)('in %s', (moment) => {
+        it.each(['prototype'])('keeps a guard and other metadata of a method on the %s, and caches', async (place) => {
+          const Shop = shopController();
+          const paths = ['marked', 'inner', 'open'];
+          const { get, warnings } = await startChanging(Shop, moment, (instance) => {
+            const decorators = [UseGuards(roleGuard), SetMetadata('role', 'admin'), Header('x-policy', 'admins')];
+            for (const path of paths) decorate(place === 'instance' ? instance : Shop.prototype, path, ...decorators);
+          });
+
+          for (const path of paths)
+            expect([
+              await get(path),
+              await get(path, 'admin'),
+              await get(path, 'admin'),
+              await get(path),
+            ]).toMatchObject([
+              { status: 403 },
+              { status: 200, policy: 'admins', isHit: false },
+              { status: 200, policy: 'admins', isHit: true },
+              { status: 403 },
+            ]);
+          expect(warnings).toEqual([]);
+        });
+
+        it('keeps an interceptor, and caches its output', async () => {
+          const Shop = shopController();
+          const { get } = await startChanging(Shop, moment, () =>
+            decorate(Shop.prototype, 'marked', UseInterceptors(signing('added'))),
+          );
+
+          await get('marked');
+
+          expect((await get('marked')).body).toEqual(['handler 1', 'added 1']);
+        });
+
+        it('caches a route whose method is read after it has received an interceptor', async () => {
+          const Shop = shopController();
+          const { get } = await startChanging(Shop, moment, (instance) => {
+            decorate(Shop.prototype, 'inner', UseInterceptors(signing('added')));
+            for (const path of ['marked', 'inner']) instance[path]?.();
+          });
+
+          await Promise.all([get('marked'), get('inner')]);
+
+          expect([await get('marked'), await get('inner')]).toMatchObject([
+            { isHit: true },
+            { isHit: true, body: ['added 1', 'method 1'] },
+          ]);
+        });
+      });
     });
 
     it("runs a wrapper that replaces a public route's method on the instance for every request", async () => {

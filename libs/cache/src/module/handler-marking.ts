@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { INTERCEPTORS_METADATA } from '@nestjs/common/constants.js';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 
 import { cachedMetadata, markHandler, type CachedOptions } from '../interceptor/cached.decorator.js';
@@ -8,6 +9,9 @@ import { observingArguments } from '../interceptor/wrapped-call.js';
 /**
  * Prepares the `@Cached` methods that a later decorator has wrapped, and restores the metadata that it has dropped. This
  * happens in the constructor, because Nest registers the routes before it calls any lifecycle hook.
+ *
+ * Each `@Cached` method also gets a list of interceptors, before the application can read the method through a proxy
+ * that copies its metadata. `AutomaticBinding` adds to that list later.
  */
 @Injectable()
 export class HandlerMarking {
@@ -23,7 +27,9 @@ function prepare(prototype: object, name: string): void {
   markHandler(prototype, name);
   const method = Reflect.get(prototype, name) as () => unknown;
   const options = Reflect.getMetadata(cachedMetadata, method) as CachedOptions | undefined;
-  if (options !== undefined && isWrapped({ options, controller: prototype.constructor }))
+  if (options === undefined) return;
+  if (!Reflect.hasMetadata(INTERCEPTORS_METADATA, method)) Reflect.defineMetadata(INTERCEPTORS_METADATA, [], method);
+  if (isWrapped({ options, controller: prototype.constructor }))
     Reflect.defineProperty(prototype, name, { value: observingArguments(method) });
 }
 
