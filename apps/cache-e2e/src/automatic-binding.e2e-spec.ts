@@ -193,28 +193,31 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       }
 
       describe.each(moments)('in %s', (moment) => {
-        it.each(['prototype'])('keeps a guard and other metadata of a method on the %s, and caches', async (place) => {
-          const Shop = shopController();
-          const paths = ['marked', 'inner', 'open'];
-          const { get, warnings } = await startChanging(Shop, moment, (instance) => {
-            const decorators = [UseGuards(roleGuard), SetMetadata('role', 'admin'), Header('x-policy', 'admins')];
-            for (const path of paths) decorate(place === 'instance' ? instance : Shop.prototype, path, ...decorators);
-          });
+        it.each(['prototype', 'instance'])(
+          'keeps a guard and other metadata of a method on the %s, and caches',
+          async (place) => {
+            const Shop = shopController();
+            const paths = ['marked', 'inner', 'open'];
+            const { get, warnings } = await startChanging(Shop, moment, (instance) => {
+              const decorators = [UseGuards(roleGuard), SetMetadata('role', 'admin'), Header('x-policy', 'admins')];
+              for (const path of paths) decorate(place === 'instance' ? instance : Shop.prototype, path, ...decorators);
+            });
 
-          for (const path of paths)
-            expect([
-              await get(path),
-              await get(path, 'admin'),
-              await get(path, 'admin'),
-              await get(path),
-            ]).toMatchObject([
-              { status: 403 },
-              { status: 200, policy: 'admins', isHit: false },
-              { status: 200, policy: 'admins', isHit: true },
-              { status: 403 },
-            ]);
-          expect(warnings).toEqual([]);
-        });
+            for (const path of paths)
+              expect([
+                await get(path),
+                await get(path, 'admin'),
+                await get(path, 'admin'),
+                await get(path),
+              ]).toMatchObject([
+                { status: 403 },
+                { status: 200, policy: 'admins', isHit: false },
+                { status: 200, policy: 'admins', isHit: true },
+                { status: 403 },
+              ]);
+            expect(warnings).toEqual([]);
+          },
+        );
 
         it('keeps an interceptor, and caches its output', async () => {
           const Shop = shopController();

@@ -15,6 +15,7 @@ import { findHit } from './hit.js';
 import { ResponseExposure } from './response-exposure.js';
 import { admit, type GuardedRoute } from './route-guards.js';
 import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.js';
+import { isRoutedAsDeclared } from './routed-handler.js';
 
 /**
  * Mounts the fast path as a Fastify hook. The hook sends the same headers and bytes as the interceptor, but bypasses
@@ -47,8 +48,11 @@ export class FastifyFastPath implements OnModuleInit {
       if (skipped.length > 0) throw new FastPathRefusedError(route.name, skipped);
     }
     // If two controllers inherit a handler, its routes share one options object, so the hook could not distinguish them.
+    // The survey reads the class, so the hook would also skip a guard that only the routed handler has.
     const isServable = (route: CachedRoute): boolean =>
-      !isWrapped(route) && all.filter(({ options }) => options === route.options).length === 1;
+      !isWrapped(route) &&
+      isRoutedAsDeclared(route) &&
+      all.filter(({ options }) => options === route.options).length === 1;
     this.mount('onRequest', required.filter(isServable));
     this.mount('preHandler', optional.filter(isServable));
   }

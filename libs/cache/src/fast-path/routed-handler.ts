@@ -11,6 +11,14 @@ export function routedHandlerOf(route: ControllerMethod): object {
   return Object(Reflect.get(instanceOf(route), route.methodName)) as object;
 }
 
+/** Whether the routed handler (see `routedHandlerOf`) has the same metadata as the method of the controller's class. */
+export function isRoutedAsDeclared(route: ControllerMethod): boolean {
+  const routed = routedHandlerOf(route);
+  return [routed, route.handler]
+    .flatMap((each): unknown[] => Reflect.getMetadataKeys(each))
+    .every((key) => Object.is(Reflect.getMetadata(key, routed), Reflect.getMetadata(key, route.handler)));
+}
+
 /** Whether the controller's instance has its own function in place of the method. This does not read the method. */
 export function isReplacedOnInstance(route: ControllerMethod): boolean {
   return Object.hasOwn(instanceOf(route), route.methodName);
