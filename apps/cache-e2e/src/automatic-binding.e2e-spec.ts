@@ -18,6 +18,7 @@ import {
   type NestInterceptor,
   type Type,
 } from '@nestjs/common';
+import { INTERCEPTORS_METADATA } from '@nestjs/common/constants.js';
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { createObserveModule } from '@nestjs/observe';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
@@ -69,6 +70,9 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
     }
     @Get('open') @UseInterceptors(signing('method')) @Cached({ public: true }) open() {
       return [`handler ${++calls}`];
+    }
+    @Get('plain') @Cached({ public: true }) plain() {
+      return [];
     }
     @Get('unmarked') unmarked() {
       return isCalledThroughInterceptors();
@@ -230,6 +234,26 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
           expect((await get('marked')).body).toEqual(['handler 1', 'added 1']);
         });
 
+        it.each(['prototype', 'instance'])(
+          'never skips an interceptor of a public route that is added on the %s, and warns if that costs the hits',
+          async (place) => {
+            const Shop = shopController();
+            const { get, warnings } = await startChanging(Shop, moment, (instance) => {
+              for (const path of ['open', 'plain'])
+                decorate(place === 'instance' ? instance : Shop.prototype, path, UseInterceptors(signing(path)));
+            });
+            const isCached = moments.indexOf(moment) < 2 && !(isInstrumented && place === 'instance');
+
+            for (const path of ['open', 'plain']) {
+              await get(path);
+              expect(await get(path)).toMatchObject({ isHit: isCached, body: expect.arrayContaining([`${path} 2`]) });
+              expect(warnings.filter((line) => line.startsWith(`Shop.${path} is not cached`))).toHaveLength(
+                isCached ? 0 : 1,
+              );
+            }
+          },
+        );
+
         it('caches a route whose method is read after it has received an interceptor', async () => {
           const Shop = shopController();
           const { get } = await startChanging(Shop, moment, (instance) => {
@@ -245,6 +269,30 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
           ]);
         });
       });
+    });
+
+    it('caches a route whose method a lifecycle hook replaces after Nest has registered it', async () => {
+      let calls = 0;
+      @Controller()
+      class Patched {
+        @Get('open') @Cached({ public: true }) async open() {
+          return [`handler ${++calls}`];
+        }
+        onModuleInit() {
+          Patched.prototype.open = Patched.prototype.open.bind(this);
+        }
+      }
+      const get = await start({ controllers: [Patched] });
+
+      expect([await get('open'), await get('open')]).toEqual([['handler 1'], ['handler 1']]);
+    });
+
+    it('caches a route whose list of interceptors is frozen', async () => {
+      const Shop = shopController();
+      Object.freeze(Reflect.getMetadata(INTERCEPTORS_METADATA, Shop.prototype.inner));
+      const get = await start({ controllers: [Shop] });
+
+      expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
     });
 
     it("runs a wrapper that replaces a public route's method on the instance for every request", async () => {
