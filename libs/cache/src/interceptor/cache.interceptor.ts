@@ -62,9 +62,11 @@ import { RouteRequest, type InterceptedCall, type ServeInside } from './route-re
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
  * - Values that the handler left for a template or other code that receives the result after this interceptor. The cache
  *   inspects the request, `res.locals`, the string keys of nestjs-cls, the store of an `AsyncLocalStorage` that is a
- *   provider, and the properties of request-scoped providers that an interceptor injects. It logs a warning that names
- *   the value. If no response depends on the value, list it in the module's option `ignoreLocals`. The cache reads
- *   through proxies, so their traps are called. It ignores a string that differs at each read, such as a span's ID.
+ *   provider, and the properties of request-scoped providers that an interceptor injects. In `res.locals`, a store or a
+ *   provider, it also compares the contents of a plain object, an array, a `Set` or a `Map` with string keys, but nothing
+ *   deeper. It logs a warning that names the value. If no response depends on the value, list it in the module's option
+ *   `ignoreLocals`. The cache reads through proxies, so their traps are called. It ignores a string that differs at each
+ *   read, such as a span's ID.
  * - Headers that were sent before the handler returned, by the handler itself or after a timeout.
  * - An empty body, if the method is HEAD.
  *
