@@ -1,5 +1,5 @@
 import { clockCalls } from './catalog-queries.js';
-import { isPunctuation, type Token } from './tokens.js';
+import { detached, isPunctuation, type Token } from './tokens.js';
 
 /** A function, keyword or literal with which a statement may read the clock. */
 export interface ClockRead {
@@ -21,17 +21,24 @@ const equalities = words('= <> !=');
 const delimiters = words('select where on and or not when then having from group order limit offset union');
 
 /**
- * Finds where a command may read the clock. It may list too much, but never too little.
+ * Finds where a command may read the clock. It may list too much, but never too little. The names are `detached`.
  *
  * @param hasDerivedColumns - Whether the command may give columns names of its own, as a subquery in FROM does.
  */
 export function clockReadsOf(tokens: readonly Token[], { hasDerivedColumns = false }): ClockRead[] {
+  // A client can choose the length of a list, so these are computed once for the command, and not for each item.
+  let withComma: ReadonlySet<number> | undefined;
+  let listColumns: ReadonlyMap<number, string | undefined> | undefined;
   return tokens.flatMap(({ kind, text, keyword }, offset): ClockRead | [] => {
     if (clockKeywords.has(keyword)) return { name: 'now' };
-    if (kind === 'name' && clockCalls.has(text) && isPunctuation(tokens[offset + 1], '('))
-      return text === 'age' && hasSeveralArguments(tokens, offset + 1) ? [] : { name: text };
+    if (kind === 'name' && clockCalls.has(text) && isPunctuation(tokens[offset + 1], '(')) {
+      const comparesArguments = text === 'age' && (withComma ??= bracketsWithComma(tokens)).has(offset + 1);
+      return comparesArguments ? [] : { name: detached(text) };
+    }
     if (kind !== 'literal' || !mayBeRelativeTime(text) || isTextOperand(tokens, offset)) return [];
-    return { name: 'now', comparedWith: hasDerivedColumns ? undefined : columnComparedWith(tokens, offset) };
+    if (hasDerivedColumns) return { name: 'now' };
+    listColumns ??= columnsOfListItems(tokens);
+    return { name: 'now', comparedWith: listColumns.get(offset) ?? columnEquatedWith(tokens, offset) };
   });
 }
 
@@ -40,14 +47,17 @@ function mayBeRelativeTime(literal: string): boolean {
   return clockWord.test(content) && !otherText.test(content.replace(zoneName, ''));
 }
 
-function hasSeveralArguments(tokens: readonly Token[], opening: number): boolean {
-  for (let offset = opening + 1, depth = 1; depth > 0 && offset < tokens.length; offset++) {
-    const token = tokens[offset];
-    if (depth === 1 && isPunctuation(token, ',')) return true;
-    if (isPunctuation(token, '(') || isPunctuation(token, '[')) depth += 1;
-    if (isPunctuation(token, ')') || isPunctuation(token, ']')) depth -= 1;
+/** Returns the offsets of the opening parentheses and brackets that enclose several items. */
+function bracketsWithComma(tokens: readonly Token[]): ReadonlySet<number> {
+  const found = new Set<number>();
+  const open: number[] = [];
+  for (const [offset, token] of tokens.entries()) {
+    const innermost = open.at(-1);
+    if (innermost !== undefined && isPunctuation(token, ',')) found.add(innermost);
+    if (isPunctuation(token, '(') || isPunctuation(token, '[')) open.push(offset);
+    if (isPunctuation(token, ')') || isPunctuation(token, ']')) open.pop();
   }
-  return false;
+  return found;
 }
 
 function isTextOperand(tokens: readonly Token[], offset: number): boolean {
@@ -56,28 +66,39 @@ function isTextOperand(tokens: readonly Token[], offset: number): boolean {
   return textOperators.has(operator) && (endsOperand(after) || equalities.has(after?.text));
 }
 
-/** Returns the column in `column = 'literal'`, `'literal' = column` or `column IN (…, 'literal')`. */
-function columnComparedWith(tokens: readonly Token[], offset: number): string | undefined {
-  const columnAt = (at: number): string | undefined => {
-    const token = tokens[at];
-    // An empty qualifier marks a field of a composite value, as in `(row).field`.
-    return token?.kind === 'name' && token.qualifier !== '' ? token.text : undefined;
-  };
+/** Maps the offset of each literal in `column IN ('literal', …)` to the column. */
+function columnsOfListItems(tokens: readonly Token[]): ReadonlyMap<number, string | undefined> {
+  const columns = new Map<number, string | undefined>();
+  for (const [offset, { keyword }] of tokens.entries()) {
+    if (keyword !== 'in' || !isPunctuation(tokens[offset + 1], '(')) continue;
+    // PostgreSQL gives all items of the list one type, so the list must consist of plain literals.
+    let last = offset + 2;
+    while (tokens[last]?.kind === 'literal' && isPunctuation(tokens[last + 1], ',')) last += 2;
+    if (tokens[last]?.kind !== 'literal' || !isPunctuation(tokens[last + 1], ')')) continue;
+    const column = leftColumnAt(tokens, offset - (tokens[offset - 1]?.keyword === 'not' ? 2 : 1));
+    for (let item = offset + 2; item <= last; item += 2) columns.set(item, column);
+  }
+  return columns;
+}
+
+/** Returns the column in `column = 'literal'` or `'literal' = column`. */
+function columnEquatedWith(tokens: readonly Token[], offset: number): string | undefined {
   const isEquality = (at: number): boolean => tokens[at]?.kind === 'operator' && equalities.has(tokens[at].text);
   if (isEquality(offset + 1))
-    return startsOperand(tokens[offset - 1]) && endsOperand(tokens[offset + 3]) ? columnAt(offset + 2) : undefined;
-  if (!endsOperand(tokens[offset + 1])) return undefined;
-  let column = offset - 2;
-  if (!isEquality(offset - 1)) {
-    // PostgreSQL gives all items of the list one type, so the list must consist of plain literals.
-    let [first, last] = [offset, offset];
-    while (isPunctuation(tokens[first - 1], ',') && tokens[first - 2]?.kind === 'literal') first -= 2;
-    while (isPunctuation(tokens[last + 1], ',') && tokens[last + 2]?.kind === 'literal') last += 2;
-    const isList = isPunctuation(tokens[first - 1], '(') && isPunctuation(tokens[last + 1], ')');
-    if (!isList || tokens[first - 2]?.keyword !== 'in') return undefined;
-    column = first - (tokens[first - 3]?.keyword === 'not' ? 4 : 3);
-  }
-  return startsOperand(tokens[column - 1]) ? columnAt(column) : undefined;
+    return startsOperand(tokens[offset - 1]) && endsOperand(tokens[offset + 3])
+      ? columnOf(tokens[offset + 2])
+      : undefined;
+  return isEquality(offset - 1) && endsOperand(tokens[offset + 1]) ? leftColumnAt(tokens, offset - 2) : undefined;
+}
+
+/** Returns the column at the offset, if it is the whole left operand of a comparison. */
+function leftColumnAt(tokens: readonly Token[], offset: number): string | undefined {
+  return startsOperand(tokens[offset - 1]) ? columnOf(tokens[offset]) : undefined;
+}
+
+function columnOf(token: Token | undefined): string | undefined {
+  // An empty qualifier marks a field of a composite value, as in `(row).field`.
+  return token?.kind === 'name' && token.qualifier !== '' ? detached(token.text) : undefined;
 }
 
 function startsOperand(before: Token | undefined): boolean {

@@ -1,5 +1,5 @@
 import { clockReadsOf, type ClockRead } from './clock-reads.js';
-import { isPunctuation, tokensOf, type Token } from './tokens.js';
+import { detached, isPunctuation, tokensOf, type Token } from './tokens.js';
 
 export interface RelationName {
   readonly schema: string | undefined;
@@ -133,10 +133,9 @@ function addAccesses(statement: Statement, tokens: readonly Token[]): void {
     else if (!followKeyword(position, level, near)) position.expects = addName(statement, position, near);
     if (['insert', 'update', 'delete', 'merge', 'into'].includes(token.keyword ?? '')) raise(statement, 'write');
   }
-  for (const read of clockReadsOf(tokens, { hasDerivedColumns })) {
-    const name = detached(read.name);
+  for (const { name, comparedWith } of clockReadsOf(tokens, { hasDerivedColumns })) {
     statement.calls.add(name);
-    statement.clockReads.push({ name, comparedWith: read.comparedWith && detached(read.comparedWith) });
+    statement.clockReads.push({ name, comparedWith });
   }
 }
 
@@ -188,9 +187,4 @@ function addName(statement: Statement, { expects }: Position, near: Near): undef
   const startsItem = ['with', 'recursive'].includes(near(-1)?.keyword ?? '') || isPunctuation(near(-1), ',');
   const hasBody = isPunctuation(near(2), '(') || ['not', 'materialized'].includes(near(2)?.text ?? '');
   if (startsItem && (opensList || (near(1)?.keyword === 'as' && hasBody))) statement.localNames.add(name);
-}
-
-/** Copies a name. In V8, a substring keeps the whole SQL text in memory, and a `Statement` can outlive its text. */
-function detached(name: string): string {
-  return Buffer.from(name).toString();
 }

@@ -59,6 +59,11 @@ export function isPunctuation(token: Token | undefined, text: string): boolean {
   return token?.kind === 'punctuation' && token.text === text;
 }
 
+/** Copies a name. In V8, a substring keeps the whole SQL text in memory, and a `Statement` can outlive its text. */
+export function detached(name: string): string {
+  return Buffer.from(name).toString();
+}
+
 function pushName(tokens: Token[], text: string, keyword: string | undefined): void {
   if (!isPunctuation(tokens.at(-1), '.')) {
     // Any word can follow AS as a label, and is not a keyword there.
