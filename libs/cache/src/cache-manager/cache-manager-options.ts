@@ -47,6 +47,9 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * async context, or else those in its HTTP request. With neither, it is checked against the open misses of other callers
  * from the last `fillTimeoutMs`, and its value replaces that of an earlier such `set`.
  *
+ * The result of a route or of `CoherentCache.wrap` is not stored if its load has missed one key twice, and that key has
+ * been set since the first miss. That includes the load's own `set`, because the result may still contain an absence.
+ *
  * Overlapping loads of a value that always differs, such as one with a timestamp, outdate each other. After several such
  * loads, the cache warns, and `get` waits until one load has run alone, for at most four times the duration of a load.
  *

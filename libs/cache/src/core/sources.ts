@@ -15,17 +15,26 @@ export interface Source {
   readonly readAt: number;
   /** Undefined while the read is in flight. */
   readonly value: Fingerprint | undefined;
+  /** If the load's own `set` has replaced a miss with `value`, the tick at which that miss started. */
+  readonly missedAt?: number | undefined;
 }
 
 /** The keys that a load has read, directly or through other entries, by their invalidation targets. */
 export type Sources = ReadonlyMap<CacheKey, Source>;
 
-/** Combines two reads of one key. If they returned different values, the result equals no value. */
+/**
+ * Combines two reads of one key. If they returned different values, the result equals no value. The same applies to two
+ * misses, because a `set` in the load shows what only one of them was replaced with. The other may be an absence.
+ */
 export function mergedSource(one: Source | undefined, other: Source): Source {
   if (one === undefined) return other;
+  const readAt = Math.min(one.readAt, other.readAt);
+  const { missedAt } = one;
+  if (other.value === noValue && one.value !== undefined)
+    return { readAt: Math.min(readAt, missedAt ?? Infinity), value: {} };
   const value = one.value ?? other.value;
   const isSame = other.value === undefined || other.value === value || hasDigest(other.value, value?.digest);
-  return { readAt: Math.min(one.readAt, other.readAt), value: isSame ? value : {} };
+  return { readAt, value: isSame ? value : {}, missedAt };
 }
 
 export function hasDigest(value: Fingerprint | undefined, digest: string | undefined): boolean {

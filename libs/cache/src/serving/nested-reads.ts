@@ -30,7 +30,7 @@ export function beginNestedRead(runtime: CacheRuntime, key: CacheKey): EndRead |
     add(load, target, { readAt, value: entry.kind === 'value' ? entry.value.fingerprint : {} });
     // The entry was current when this read began, so its own reads count from then at the earliest.
     for (const [source, read] of entry.sources ?? [])
-      add(load, source, { ...read, readAt: Math.max(readAt, read.readAt) });
+      add(load, source, { readAt: Math.max(readAt, read.readAt), value: read.value });
   };
 }
 
@@ -40,14 +40,14 @@ export function inheritSources(runtime: CacheRuntime, sources: Sources | undefin
   for (const [key, source] of sources ?? []) add(load, key, source);
 }
 
-/** Runs a `set`. If the calling load has missed the key, it depends on the new value instead of being outdated by it. */
+/** Runs a `set`. A calling load that has missed the key once depends on the new value instead of being outdated by it. */
 export function fillSource(runtime: CacheRuntime, key: CacheKey, value: Fingerprint, set: () => void): void {
   const { state } = runtime;
   const sources = currentLoadFor(runtime)?.sources;
   const missed = sources?.get(baseTargetOf(key));
   const isCurrent = missed?.value === noValue && !hasChanged(state.history, key, missed.readAt, value.digest);
   set();
-  if (isCurrent) sources?.set(baseTargetOf(key), { readAt: beginRead(state), value });
+  if (isCurrent) sources?.set(baseTargetOf(key), { readAt: beginRead(state), value, missedAt: missed.readAt });
 }
 
 function add(load: LoadScope | undefined, key: CacheKey, source: Source): void {
