@@ -295,6 +295,6 @@ export const attributionScenarios: readonly Scenario[] = [
       const instance = await bed.start({ routes: { price: () => bed.read(price, pool) } });
       await expectUncached(bed, instance, 'price', /reads from localhost:\d+\/\w+, but the cache follows/);
     },
-    bugs: [['postgres/dependencies.js', 'found.blockers.unshift(otherServer(server, followed))', 'void 0']],
+    bugs: [['postgres/dependencies.js', 'found.blockers.unshift(serverBlocker(read, followed))', 'void 0']],
   },
 ];

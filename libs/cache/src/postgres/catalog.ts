@@ -13,7 +13,8 @@ export interface CachingBlocker {
     | 'no_trigger'
     | 'write'
     | 'uncommitted'
-    | 'other_server';
+    | 'other_server'
+    | 'unknown_server';
   readonly because: string;
 }
 

@@ -43,6 +43,12 @@ export interface FinishedLoad {
   readonly hasTtl: boolean;
 }
 
+/** The server whose change log the cache polls. Its `startedAt` is undefined after a failed poll. */
+export interface FollowedServer extends ServerIdentity {
+  /** The logical time of the last gap in the change log, during which the server may have restarted. */
+  readonly lastGapAt: number;
+}
+
 export interface Dependencies {
   /** The logical time at which each table was first read. */
   readonly tables: ReadonlyMap<string, number>;
@@ -53,7 +59,7 @@ export interface Dependencies {
 }
 
 /** Determines the tables that a load depends on, and whether its value may be cached. */
-export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: ServerIdentity): Dependencies {
+export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: FollowedServer): Dependencies {
   const tables = new Map<string, number>();
   const ownTables = new Set<string>();
   const blockers: CachingBlocker[] = [];
@@ -129,7 +135,7 @@ function resolveRead(
   read: Read,
   { ignored }: FinishedLoad,
   catalog: Catalog,
-  followed: ServerIdentity,
+  followed: FollowedServer,
 ): Resolution | undefined {
   if (read.kind === 'entry') return { tables: new Set(read.tables), blockers: [...read.blockers] };
   const found = catalog.resolve(read.statement, ignored);
@@ -137,7 +143,7 @@ function resolveRead(
   const { server, earlierWrites, transaction } = read;
   // The start time identifies a PostgreSQL server. A statement in flight may not know it yet, but has returned no rows.
   const isElsewhere = server.startedAt !== followed.startedAt && read.endedAt !== Infinity;
-  if (server.address !== followed.address || isElsewhere) found.blockers.unshift(otherServer(server, followed));
+  if (server.address !== followed.address || isElsewhere) found.blockers.unshift(serverBlocker(read, followed));
   if (earlierWrites === 'certain')
     found.blockers.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
   // An earlier SQL function call may have written, which prevents caching while its transaction is uncommitted.
@@ -150,12 +156,18 @@ function resolveRead(
   return found;
 }
 
-function otherServer({ address, startedAt }: ServerIdentity, followed: ServerIdentity): CachingBlocker {
+function serverBlocker(read: Extract<Read, { kind: 'statement' }>, followed: FollowedServer): CachingBlocker {
+  const { address, startedAt } = read.server;
   const advice = 'Give followPostgres the connection settings that the application reads with';
   if (address !== followed.address)
     return {
       reason: 'other_server',
       because: `it reads from ${address}, but the cache follows ${followed.address}. ${advice}`,
+    };
+  if (followed.startedAt === undefined || read.startedAt < followed.lastGapAt)
+    return {
+      reason: 'unknown_server',
+      because: 'the cache lost track of the database during the load, and could not identify the server',
     };
   const because =
     startedAt === undefined

@@ -45,6 +45,8 @@ export class RouteReports {
       for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
       return report;
     }
+    // An outage or a restart is not a fault of the route. `LogFollower` reports failed polls.
+    if (blocker.reason === 'unknown_server') return report;
     this.warn(report, blocker);
     report.uncached.set(blocker.reason, (report.uncached.get(blocker.reason) ?? 0) + 1);
     return report;
