@@ -1,3 +1,4 @@
+import { pointerScript } from './pointer-script.js';
 import { tokenName } from './same-origin.js';
 
 /**
@@ -18,7 +19,7 @@ let shownAt = new Date();
 let refreshes = 0;
 const repeatMsMax = 500;
 let lastClick;
-
+${pointerScript}
 async function request(url, options) {
   const response = await fetch(url, { ...options, redirect: 'manual', signal: AbortSignal.timeout(15000) })
     .catch(() => Promise.reject(new Error('The application did not respond.')));
@@ -48,6 +49,11 @@ function showText(id, text) {
   if (byId(id).textContent !== text) byId(id).textContent = text;
 }
 
+function showProblem(text) {
+  byId('notice').className = 'problem';
+  showText('notice', text);
+}
+
 async function refresh() {
   const own = ++refreshes;
   try {
@@ -56,10 +62,13 @@ async function refresh() {
     if (!fresh.getElementById('stale')) throw new Error('Reload the page to sign in again.');
     const focused = document.activeElement;
     localize(fresh);
-    patch(document.querySelector('main'), fresh.querySelector('main'));
-    if (!focused.isConnected) byId(focused.id)?.focus({ preventScroll: true });
+    changeLayout(() => {
+      patch(document.querySelector('main'), fresh.querySelector('main'));
+      showText('stale', '');
+    });
+    // A button's value is the id of its job's link.
+    if (!focused.isConnected) (byId(focused.id) ?? byId(focused.value))?.focus({ preventScroll: true });
     shownAt = new Date();
-    showText('stale', '');
   } catch (error) {
     if (own === refreshes) showText('stale', 'This page was last updated at ' + times.format(shownAt) + '. ' + error.message);
   }
@@ -72,6 +81,7 @@ async function press({ id, name: action, value }) {
   if (action === 'run') query.set('key', keys.set(id, keys.get(id) ?? 'page-' + random()).get(id));
   if (action === 'pause') query.set('hold', 'true');
   if (!isSecureContext) document.cookie = '${tokenName}=' + token + '; SameSite=Strict; Max-Age=60';
+  if (action === 'pause' || action === 'resume') ownToggle = { id, name: action };
   pressed.add(id);
   byId('notice').className = '';
   showText('notice', 'Sending the request to the leader …');
@@ -79,12 +89,14 @@ async function press({ id, name: action, value }) {
     const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
     const { replayed, cancelled } = await (await request(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
     keys.delete(id);
+    // Safari does not focus a button on a click.
+    if (action === 'cancel' && [byId(id), document.body].includes(document.activeElement)) byId(value)?.focus({ preventScroll: true });
     const result = cancelled === false ? 'There was no run to cancel for ' : results[action];
     showText('notice', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
   } catch (error) {
     lastClick = undefined;
-    byId('notice').className = 'problem';
-    showText('notice', 'Not confirmed. ' + error.message + (action === 'run' ? ' Clicking again does not add a second run.' : ''));
+    ownToggle = undefined;
+    showProblem('Not confirmed. ' + error.message + (action === 'run' ? ' Clicking again does not add a second run.' : ''));
   }
   pressed.delete(id);
   await refresh();
@@ -95,13 +107,17 @@ async function keepFresh() {
   setTimeout(keepFresh, 2000);
 }
 
-document.addEventListener('click', ({ target, detail: clicks, timeStamp }) => {
+document.addEventListener('click', (event) => {
+  const { target, detail: clicks, timeStamp } = event;
   // Not every browser counts taps, and none counts keys. A key may undo a pause immediately, but not add a second run.
   const isSoon = lastClick?.id === target.id && timeStamp - lastClick.timeStamp <= repeatMsMax;
   const isRepeat = clicks > 1 || (isSoon && (clicks === 1 || target.name === 'run'));
   lastClick = { id: target.id, timeStamp };
-  if (!target.matches('button')) showText('notice', '');
-  else if (!isRepeat && !pressed.has(target.id)) press(target);
+  if (!target.matches('button')) return showText('notice', '');
+  if (isRepeat || pressed.has(target.id)) return;
+  if (!isMisdirected(event)) return press(target);
+  lastClick = undefined;
+  showProblem('This click did nothing, because the page changed under the pointer. Move the pointer to the button that you want, and click again.');
 });
 document.addEventListener('keydown', (event) => {
   if (event.key === 'Escape') showText('notice', '');
