@@ -71,6 +71,7 @@ export function copyFixtures(
     | 'both'
     | 'bridge'
     | 'bundled'
+    | 'contexts'
     | 'generated'
     | 'host'
     | 'integrations'

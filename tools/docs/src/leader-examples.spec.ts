@@ -67,7 +67,20 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     '../../../apps/leader-e2e/src/fenced-update.e2e-spec.ts',
   ];
   // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
-  const compiledElsewhere = ['nightly-report', 'digests', 'quick-start-imports', 'retries', 'job-test'];
+  const compiledElsewhere = [
+    'nightly-report',
+    'digests',
+    'quick-start-imports',
+    'retries',
+    'job-test',
+    'cls',
+    'sentry',
+    'sentry-cron',
+    'mikro-orm',
+    'pino',
+    'observe',
+    'redaction',
+  ];
 
   const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));
 
