@@ -295,26 +295,32 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
     });
 
-    it("runs a wrapper that replaces a public route's method on the instance for every request", async () => {
-      let calls = 0;
-      @Controller()
-      class Wrapped {
-        constructor() {
-          const method = this.open;
-          this.open = () => [...method(), `wrapper ${++calls}`];
-          for (const key of Reflect.getMetadataKeys(method))
-            Reflect.defineMetadata(key, Reflect.getMetadata(key, method), this.open);
+    it.each<[string, NestInterceptor[]]>([
+      ['without', []],
+      ['with', [{ intercept: (_, next) => next.handle() }]],
+    ])(
+      "runs a wrapper that replaces a public route's method on the instance for every request, %s an interceptor",
+      async (_, interceptors) => {
+        let calls = 0;
+        @Controller()
+        class Wrapped {
+          constructor() {
+            const method = this.open;
+            this.open = () => [...method(), `wrapper ${++calls}`];
+            for (const key of Reflect.getMetadataKeys(method))
+              Reflect.defineMetadata(key, Reflect.getMetadata(key, method), this.open);
+          }
+          @Get('open') @UseInterceptors(...interceptors) @Cached({ public: true }) open() {
+            return ['handler'];
+          }
         }
-        @Get('open') @Cached({ public: true }) open() {
-          return ['handler'];
-        }
-      }
-      const get = await start({ controllers: [Wrapped] });
+        const get = await start({ controllers: [Wrapped] });
 
-      await get('open');
+        await get('open');
 
-      expect(await get('open')).toEqual(['handler', 'wrapper 2']);
-    });
+        expect(await get('open')).toEqual(['handler', 'wrapper 2']);
+      },
+    );
 
     it('keeps the position of a CacheInterceptor that a handler lists explicitly in @UseInterceptors', async () => {
       const get = await start({ controllers: [shopController({ interceptors: [signing('class')] })] });
