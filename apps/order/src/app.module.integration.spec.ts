@@ -185,7 +185,7 @@ describe('an order replica that is not the leader', () => {
   it('responds with 421 to orders and order lookups, but still serves the order list and /audit', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 1 });
-    await order.app.get(Leadership).leave();
+    await order.app.get(Leadership).endTerm();
 
     const placed = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'b' });
     const lookup = await order.get('/orders/0');

@@ -11,7 +11,7 @@ import {
   FindOrder,
   Leadership,
   type OrderLog,
-  type OrderService,
+  type OrderReplicaParts,
   OrderStateMachine,
   PlaceOrder,
   SettlementWaiters,
@@ -55,7 +55,7 @@ export const domainProviders: readonly Provider[] = [
       logVersion: LogVersion,
       catalog: CatalogClient,
       limits: OrderLimits,
-    ): OrderService => createOrderService({ machine, log, election, logVersion, catalog, ...limits }),
+    ): OrderReplicaParts => createOrderService({ machine, log, election, logVersion, catalog, ...limits }),
   },
   part('leadership', Leadership),
   part('placeOrder', PlaceOrder),
@@ -64,6 +64,6 @@ export const domainProviders: readonly Provider[] = [
   part('reachability', CatalogReachability),
 ];
 
-function part<Name extends keyof OrderService>(name: Name, type: Type<OrderService[Name]>): Provider {
-  return { provide: type, inject: [DOMAIN], useFactory: (parts: OrderService) => parts[name] };
+function part<Name extends keyof OrderReplicaParts>(name: Name, type: Type<OrderReplicaParts[Name]>): Provider {
+  return { provide: type, inject: [DOMAIN], useFactory: (parts: OrderReplicaParts) => parts[name] };
 }

@@ -25,7 +25,7 @@ export interface OrderServicePorts {
 }
 
 /** The components that place and find orders in one replica. */
-export interface OrderService {
+export interface OrderReplicaParts {
   /** Must be notified at the start and the end of each term in which the replica is the leader. */
   readonly leadership: Leadership;
   readonly placeOrder: PlaceOrder;
@@ -46,7 +46,7 @@ export function createOrderService({
   logVersion,
   catalogCalls = catalogCallOptionsDefault,
   admission = admissionOptionsDefault,
-}: OrderServicePorts): OrderService {
+}: OrderServicePorts): OrderReplicaParts {
   const waiters = new SettlementWaiters(machine);
   const reachability = new CatalogReachability();
   const leadership = new Leadership({ machine, log, election, catalog, reachability, options: catalogCalls, waiters });

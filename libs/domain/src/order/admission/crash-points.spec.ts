@@ -186,7 +186,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
     group.term += 1;
     group.leader = two;
     two.catchUp();
-    two.service.leadership.take({ group: 'orders', term: group.term });
+    two.service.leadership.beginTerm({ group: 'orders', term: group.term });
     await until(() => two.machine.ledger.orderCount === 1, 'the new leader has placed it');
     release();
     one.catchUp();

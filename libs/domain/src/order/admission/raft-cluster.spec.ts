@@ -4,7 +4,7 @@ import { InMemoryCluster, ManualClock } from '@quorumkit/leader/testing';
 import { CatalogClient } from '@toystore/contracts';
 import { LogVersion } from '../../upgrade/log-version.js';
 import { OrderStateMachine } from '../ledger/order-state-machine.js';
-import { createOrderService, type OrderService, type OrderLog } from '../order-service.js';
+import { createOrderService, type OrderReplicaParts, type OrderLog } from '../order-service.js';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { soon, until } from '../testing/shopper.js';
 
@@ -18,7 +18,7 @@ const orderCount = 40;
 const killsMax = 4;
 
 function clusterOf(catalog: FakeCatalog, clock: ManualClock) {
-  const services = new Map<string, OrderService>();
+  const services = new Map<string, OrderReplicaParts>();
   const cluster: InMemoryCluster<OrderStateMachine> = new InMemoryCluster({
     group: 'orders',
     clock,
@@ -35,7 +35,10 @@ function clusterOf(catalog: FakeCatalog, clock: ManualClock) {
         catalogCalls: { batchMax: 64, timeoutMs: 60_000, probeTimeoutMs: 60_000, retry: { firstMs: 1, maxMs: 2 } },
       });
       services.set(id, service);
-      return { elected: async (fence) => service.leadership.take(fence), deposed: () => service.leadership.leave() };
+      return {
+        elected: async (fence) => service.leadership.beginTerm(fence),
+        deposed: () => service.leadership.endTerm(),
+      };
     },
   });
   return { cluster, services };

@@ -78,7 +78,7 @@ export class Leadership {
    * that earlier leaders acknowledged.
    */
   @OnElected('orders')
-  take({ term: number }: Fence): void {
+  beginTerm({ term: number }: Fence): void {
     this.abort();
     const { logger, ports } = this;
     const { machine, waiters } = ports;
@@ -100,7 +100,7 @@ export class Leadership {
    * waiting on this replica then get their outcomes from the replicated log.
    */
   @OnDeposed('orders')
-  async leave(): Promise<void> {
+  async endTerm(): Promise<void> {
     const { election, waiters } = this.ports;
     this.isElected = false;
     const drainUntil = performance.now() + drainMs;

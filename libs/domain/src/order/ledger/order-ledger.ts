@@ -61,7 +61,7 @@ export class OrderLedger {
       lastIndex: () => this.lastIndex,
       recomputeHash: () => this.recomputeHash(),
       lookup: (key, fingerprint) => this.lookup(key, fingerprint),
-      end: (sale, digestId, facts) => this.end(sale, digestId, facts),
+      settle: (sale, digestId, facts) => this.settle(sale, digestId, facts),
     });
   }
 
@@ -196,12 +196,12 @@ export class OrderLedger {
     const facts: SettlementFacts = { time, version, recordedAt };
     const settled = sales
       .slice(next - first)
-      .map((sale, offset) => this.end(sale, digestIdOfSale(next + offset), facts));
+      .map((sale, offset) => this.settle(sale, digestIdOfSale(next + offset), facts));
     this.lastSale = next + settled.length - 1;
     return settled;
   }
 
-  private end(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder {
+  private settle(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder {
     const { key, fingerprint } = sale;
     const settlement = this.settlementOf(sale, digestId, facts);
     const record = { key, fingerprint, settlement, finishedAt: facts.time };

@@ -17,7 +17,7 @@ import { catalogCallOptionsDefault } from '../batching/catalog-call-options.js';
 import { fingerprintOf } from '../ledger/hashed-facts.js';
 import type { OrderCommand, OrderCommandResult } from '../ledger/order-command.js';
 import { OrderStateMachine } from '../ledger/order-state-machine.js';
-import { createOrderService, type OrderService } from '../order-service.js';
+import { createOrderService, type OrderReplicaParts } from '../order-service.js';
 import { type AdmissionOptions, admissionOptionsDefault } from '../admission/admission-options.js';
 import {
   CatalogClient,
@@ -146,7 +146,7 @@ export class ScriptedGroup {
 /** One replica, which runs the real order service on `ScriptedGroup`, a fake of Raft that the test controls. */
 export class ScriptedReplica {
   readonly machine = new OrderStateMachine();
-  readonly service: OrderService;
+  readonly service: OrderReplicaParts;
   readonly logVersion: LogVersion;
   isAlive = true;
   /** The newest command version that this replica claims to support. Lower it to simulate an earlier release. */
@@ -208,7 +208,7 @@ export class ScriptedReplica {
       const term = this.termLed;
       if (term === undefined || this.held === term) return;
       this.held = term;
-      this.service.leadership.take({ group: 'orders', term });
+      this.service.leadership.beginTerm({ group: 'orders', term });
     });
   }
 
@@ -227,7 +227,7 @@ export class ScriptedReplica {
   }
 
   private async leave(): Promise<void> {
-    await this.service.leadership.leave();
+    await this.service.leadership.endTerm();
     this.held = undefined;
   }
 

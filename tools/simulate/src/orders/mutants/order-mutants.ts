@@ -105,8 +105,8 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
       ],
       [
         `${order}/ledger/legacy/legacy-orders.js`,
-        'return [this.ledger.end({ ...intent, outcome: outcome.result }, intent.intent, facts)];',
-        'this.ledger.orders.proposed = outcome.number; return [this.ledger.end({ ...intent, outcome: outcome.result }, intent.intent, facts)];',
+        'return [this.ledger.settle({ ...intent, outcome: outcome.result }, intent.intent, facts)];',
+        'this.ledger.orders.proposed = outcome.number; return [this.ledger.settle({ ...intent, outcome: outcome.result }, intent.intent, facts)];',
       ],
       [
         `${order}/ledger/order-ledger.js`,

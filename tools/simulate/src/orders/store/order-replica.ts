@@ -11,7 +11,7 @@ import {
   createOrderService,
   type OrderCommand,
   type OrderCommandResult,
-  type OrderService,
+  type OrderReplicaParts,
   OrderLedger,
   type OrderLog,
   OrderStateMachine,
@@ -88,7 +88,7 @@ const pointNames = { intent: 'intent', outcomes: 'outcome', sales: 'record' } as
 interface Run {
   readonly hosted: Hosted;
   readonly machine: OrderStateMachine;
-  readonly service: OrderService;
+  readonly service: OrderReplicaParts;
   readonly beginTwoRounds: (term: number) => TwoRounds;
   /**
    * Places orders instead of `service` while this replica leads on an earlier release and the log has no `sales` entry.
@@ -222,7 +222,7 @@ export class OrderReplica extends GroupMember<Run> {
     this.leadership.elected(fence);
     if (store.isEarlier(this.process) && run.machine.ledger.salesThrough === undefined)
       run.twoRounds = run.beginTwoRounds(fence.term);
-    else run.service.leadership.take(fence);
+    else run.service.leadership.beginTerm(fence);
   }
 
   private async deposed(): Promise<void> {
@@ -230,7 +230,7 @@ export class OrderReplica extends GroupMember<Run> {
     if (run === undefined) return;
     run.twoRounds?.end();
     run.twoRounds = undefined;
-    await run.service.leadership.leave();
+    await run.service.leadership.endTerm();
   }
 
   /** Signals the fault injection points that a disk write reaches: a snapshot, or order entries on a follower. */

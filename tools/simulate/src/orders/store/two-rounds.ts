@@ -4,7 +4,7 @@ import { keyedOrderOf, type PlaceOrderResult } from '@toystore/contracts';
 import {
   fingerprintOf,
   LeaderTerm,
-  type OrderService,
+  type OrderReplicaParts,
   type OrderServicePorts,
   type OrderWithDeadline,
   settleIntents,
@@ -22,7 +22,7 @@ export class TwoRounds {
   constructor(
     number: number,
     private readonly ports: Required<Omit<OrderServicePorts, 'admission'>>,
-    private readonly service: OrderService,
+    private readonly service: OrderReplicaParts,
   ) {
     const { machine, election, catalogCalls: options } = ports;
     const { reachability } = service;

@@ -16,7 +16,7 @@ interface Ledger {
   lastIndex(): number;
   recomputeHash(): string;
   lookup(key: string, fingerprint: string): KeyLookup;
-  end(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder;
+  settle(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder;
 }
 
 /**
@@ -109,6 +109,6 @@ export class LegacyOrders {
     const intent = this.intents.close(outcome.intent);
     if (intent === undefined) return [];
     this.ledger.stateHash().remove(factOfIntent(intent));
-    return [this.ledger.end({ ...intent, outcome: outcome.result }, intent.intent, facts)];
+    return [this.ledger.settle({ ...intent, outcome: outcome.result }, intent.intent, facts)];
   }
 }
