@@ -53,6 +53,7 @@ export { HealthModule } from './health/health.module.js';
 export { Readiness, type ReadinessCheck, type ReadinessReport, type ReadinessResult } from './health/readiness.js';
 export { drainServer, endOnShutdown } from './http/drain.js';
 export { DtoPipe, parseBody } from './http/dto.pipe.js';
+export { ParsedBy } from './http/parsed-by.decorator.js';
 export { readJson } from './http/read-json.js';
 export { rawBodyOf, rawTargetOf } from './auth/raw-body.js';
 export type { FastPath, ServerLimits } from './http/server-factory.js';

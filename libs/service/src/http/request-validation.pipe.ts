@@ -20,7 +20,7 @@ const lenient: ValidatorOptions = { whitelist: true };
  * On an internal listener, the messages of @toystore/contracts use the validator that is compiled from their decorators.
  *
  * A failure is a `validation-failed` problem, unless the failed decorator has the option
- * `context: { toProblem: (value) => new ProblemError(…) }`.
+ * `context: { toProblem: (value) => new ProblemError(…) }`, as `ParsedBy` does.
  *
  * Nest's `ValidationPipe` makes several more passes over each value, against input that `ServiceAdapter` has already
  * rejected. It can be bound in addition.
