@@ -1,8 +1,7 @@
-import { parseOrderNumber } from '@toystore/contracts';
-import { ProblemError } from '@toystore/service';
-import { ParsedBy } from '../validation/parsed-by.decorator.js';
+import { type OrderNumber, parseOrderNumber } from '@toystore/contracts';
+import { ParsedBy, ProblemError } from '@toystore/service';
 
 export class OrderParams {
   @ParsedBy(parseOrderNumber, () => new ProblemError('order-not-found', 'Order numbers are 0, 1, 2, …'))
-  readonly number!: string;
+  readonly number!: OrderNumber;
 }

@@ -7,7 +7,6 @@ import {
   idempotencyKeySchema,
   IncludeQuery,
   OrderAnswer,
-  type OrderNumber,
   OrderPlacedAnswer,
   parseIdempotencyKey,
   PlaceOrderBody,
@@ -81,11 +80,10 @@ export class OrdersController {
   @ApiOkResponse({ type: OrderAnswer })
   @ApiProblems('order-not-found', 'overloaded', 'bad-gateway', 'no-leader')
   async find(
-    @Param() params: OrderParams,
+    @Param() { number }: OrderParams,
     @Query() query: IncludeQuery,
     @Req() request: FastifyRequest,
   ): Promise<OrderAnswer> {
-    const number = Number(params.number) as OrderNumber;
     const order = await this.orders.find(number, (facts) => annotateRequest(request, facts));
     return { data: publicOrderView(order, query) };
   }

@@ -1,13 +1,12 @@
-import { parsePage, parseProductName } from '@toystore/contracts';
-import { ProblemError } from '@toystore/service';
+import { parsePage, parseProductName, type ProductName } from '@toystore/contracts';
+import { ParsedBy, ProblemError } from '@toystore/service';
 import { IsOptional } from 'class-validator';
 import { pagesMax } from '../catalog/catalog-reader.js';
-import { ParsedBy } from '../validation/parsed-by.decorator.js';
 import { unknownProduct } from './unknown-product.js';
 
 export class ProductParams {
   @ParsedBy(parseProductName, (name) => unknownProduct(String(name)))
-  readonly name!: string;
+  readonly name!: ProductName;
 }
 
 export class ProductListQuery {
@@ -16,7 +15,7 @@ export class ProductListQuery {
     parseExistingPage,
     () => new ProblemError('bad-request', `The page must be a whole number from 1 to ${pagesMax}.`),
   )
-  readonly page?: string;
+  readonly page?: number;
 }
 
 function parseExistingPage(raw: unknown): number | undefined {

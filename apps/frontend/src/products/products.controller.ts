@@ -11,16 +11,7 @@ import {
   ApiTags,
 } from '@nestjs/swagger';
 import { Cached, CacheInterceptor } from '@quorumkit/cache';
-import {
-  headerNames,
-  parsePage,
-  parseProductName,
-  ProductAnswer,
-  ProductList,
-  type ProductName,
-  productsPagePath,
-  productsPerPage,
-} from '@toystore/contracts';
+import { headerNames, ProductAnswer, ProductList, productsPagePath, productsPerPage } from '@toystore/contracts';
 import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { holds } from '@toystore/service/pages';
@@ -53,11 +44,10 @@ export class ProductsController {
   @ApiNotModifiedResponse({ description: 'Nothing has changed since the given `ETag`' })
   @ApiProblems('bad-request', 'bad-gateway', 'unavailable')
   async list(
-    @Query() query: ProductListQuery,
+    @Query() { page }: ProductListQuery,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ProductList | undefined> {
-    const page = parsePage(query.page);
     const list = await this.products.list(page);
     const contents = { data: list.products.map(productView) };
     const text = JSON.stringify(contents);
@@ -97,11 +87,9 @@ export class ProductsController {
   @ApiNotModifiedResponse({ description: 'The toy has not changed since the given `ETag`' })
   @ApiProblems('unknown-product', 'bad-gateway', 'unavailable')
   product(
-    @Param() params: ProductParams,
+    @Param() { name }: ProductParams,
     @Headers(headerNames.minCatalogSeq) minimumVersion: string | undefined,
   ): Promise<ProductResult> {
-    // The pipe has validated the name. Parsing normalizes it to NFC.
-    const name = parseProductName(params.name) as ProductName;
     return this.products.find(name, { hasMinimumVersion: minimumVersion !== undefined });
   }
 
