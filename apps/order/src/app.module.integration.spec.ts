@@ -270,7 +270,8 @@ describe('orders.csv', () => {
 
   async function csvWith(row: string) {
     const stored = () => (existsSync(order.ordersCsvPath) ? readFileSync(order.ordersCsvPath, 'utf8') : '');
-    const read = () => stored().replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d$/gm, 'TIME');
+    const throughTime = () => stored().replaceAll(/(?<=,time_utc| \d\d:\d\d),.*$/gm, '');
+    const read = () => throughTime().replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d$/gm, 'TIME');
     await until(() => read().includes(row), `${row} is written`);
     return read();
   }

@@ -92,7 +92,8 @@ describe('an order’s cost', () => {
     const rows = `0,tux,3,${gaps},29.97,${await cell(0)}\n1,tux,3,${gaps},0.30,${await cell(1)}\n`;
     const csv = `\ufeffnumber,name,quantity,${fields},cost,time_utc\n${rows}`;
     const path = join(sut.dataDir, 'order-1', 'orders.csv');
-    await until('the file has both orders', async () => (await readFile(path, 'utf8')) === csv);
+    const throughTime = async () => (await readFile(path, 'utf8')).replaceAll(/(?<=,time_utc| \d\d:\d\d),.*$/gm, '');
+    await until('the file has both orders', async () => (await throughTime()) === csv);
 
     const sound = await sut.store.verify({ acknowledged: parseOrderRecords(csv, path) });
     const altered = await sut.store.verify({ acknowledged: parseOrderRecords(csv.replace('0.30', '0.31'), path) });

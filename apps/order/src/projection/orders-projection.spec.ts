@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { optionalFields } from '@toystore/contracts';
+import { computedFields, optionalFields } from '@toystore/contracts';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { writeMarks } from './followed-marks.js';
@@ -97,8 +97,12 @@ describe('OrdersProjection (writes orders.csv)', () => {
 
     const fields = optionalFields.map(({ field }) => field).join();
     const gaps = ','.repeat(optionalFields.length - 1);
-    expect(await readFile(path, 'utf8')).toBe(
-      `\ufeffnumber,name,quantity,${fields},cost\n0,tux,1,${gaps},\n1,fox,3,${gaps},0.30\n2,fox,3,free${gaps},0.00\n`,
+    // If these orders have a computed field that follows the time, the file also has an empty column of times.
+    const hasLater = computedFields.slice(2).some((field) => machine.ledger.hasComputed[field]);
+    const [titles, cells] = hasLater ? [',time_utc,.*', ',,.*'] : ['', ''];
+    const rows = [`0,tux,1,${gaps},`, `1,fox,3,${gaps},0\\.30`, `2,fox,3,free${gaps},0\\.00`];
+    expect(await readFile(path, 'utf8')).toMatch(
+      new RegExp(`^\ufeffnumber,name,quantity,${fields},cost${titles}\n${rows.join(`${cells}\n`)}${cells}\n$`),
     );
   });
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import type { OrderRequest } from '@toystore/contracts';
+import { computedOf, type OrderRequest } from '@toystore/contracts';
 import { type CatalogFault, type CatalogPoint, FakeCatalog } from '../testing/fake-catalog.js';
 import { type LogPoint, ScriptedGroup } from '../testing/scripted-group.js';
 import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
@@ -66,11 +66,12 @@ async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: Ord
 
   expect(result).toMatchObject({ kind: 'placed', orderNumber: 0 });
   const again = await shop(group, request);
-  const time = group.replicas[0]?.machine.ledger.findOrder(0)?.time;
-  expect(again).toEqual({ kind: 'placed', orderNumber: 0, replayed: true, time });
+  // The fake catalog reports no cost.
+  const computed = { ...computedOf(group.replicas[0]?.machine.ledger.findOrder(0) ?? {}), cost: undefined };
+  expect(again).toEqual({ kind: 'placed', orderNumber: 0, replayed: true, ...computed });
   for (const { machine } of group.replicas) {
     expect(machine.ledger.ordersFrom(0, 9)).toEqual([
-      { number: 0, name: request.name, quantity: request.quantity, time },
+      { number: 0, name: request.name, quantity: request.quantity, ...computed },
     ]);
     expect(machine.ledger.soldDigest).toBe(catalog.soldDigest);
   }

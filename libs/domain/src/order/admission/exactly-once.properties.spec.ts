@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { OrderRequest } from '@toystore/contracts';
+import { computedOf, type OrderRequest } from '@toystore/contracts';
 import { type CatalogFault, FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup } from '../testing/scripted-group.js';
 import { shop, until } from '../testing/shopper.js';
@@ -123,7 +123,8 @@ async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[],
           number: one.orderNumber,
           name: each.name,
           quantity: each.quantity,
-          time: one.time,
+          ...computedOf(one),
+          cost: undefined,
         });
       }
     }

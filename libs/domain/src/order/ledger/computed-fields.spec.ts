@@ -3,6 +3,7 @@ import { OfflineGroup } from '@quorumkit/leader/internal';
 import { type ComputedField, computedFields, computedOf } from '@toystore/contracts';
 import { PartsInMemory } from '../testing/parts-in-memory.js';
 import type { OrderCommand } from './order-command.js';
+import type { LedgerContents } from './order-snapshot.js';
 import { OrderStateMachine } from './order-state-machine.js';
 import type { PlacedOrder } from './placed-orders.js';
 
@@ -19,6 +20,24 @@ type Copy = (from: OrderStateMachine, group: OfflineGroup<OrderCommand>, to: Ord
 
 function throughSnapshot(parts?: PartsInMemory): Copy {
   return (from, _, to) => to.restore(JSON.parse(JSON.stringify(from.snapshot(parts))), parts);
+}
+
+/** The state after `command`, as a release writes it that knows no computed field. */
+function snapshotWithoutComputedFields(): unknown {
+  const machine = new OrderStateMachine();
+  machine.apply({ index: 1, term: 1, time: 0, command });
+  const { orders, ...rest } = machine.snapshot() as LedgerContents<unknown>;
+  return { ...rest, orders: { names: orders.names, sold: orders.sold, blocks: orders.blocks } };
+}
+
+function snapshotOfFirstRelease(): unknown {
+  const machine = new OrderStateMachine();
+  const commands: OrderCommand[] = [
+    { kind: 'intent', key: 'k', fingerprint: 'f', name: 'tux', quantity: 3 },
+    { kind: 'outcomes', outcomes: [{ intent: 1, result: 'sold' }] },
+  ];
+  commands.forEach((each, offset) => machine.apply({ index: offset + 1, term: 1, time: 0, command: each }));
+  return machine.snapshot();
 }
 
 describe('every computed field of an order', () => {
@@ -44,20 +63,19 @@ describe('every computed field of an order', () => {
     }
   });
 
-  it('is dropped when a snapshot without it is installed', () => {
-    const [machine, earlier] = [new OrderStateMachine(), new OrderStateMachine()];
-    machine.apply({ index: 1, term: 1, time: 0, command });
-    const intent = { kind: 'intent', key: 'k', fingerprint: 'f', name: 'tux', quantity: 3 } as const;
-    earlier.apply({ index: 1, term: 1, time: 0, command: intent });
-    earlier.apply({
-      index: 2,
-      term: 1,
-      time: 0,
-      command: { kind: 'outcomes', outcomes: [{ intent: 1, result: 'sold' }] },
-    });
+  it.each([
+    ['the current format', snapshotWithoutComputedFields],
+    ['the first format', snapshotOfFirstRelease],
+  ])('is dropped when a snapshot in %s lacks it, which PlacedOrders.replaceBy must handle', (_, snapshot) => {
+    const [used, fresh] = [new OrderStateMachine(), new OrderStateMachine()];
+    used.apply({ index: 1, term: 1, time: 0, command });
 
-    machine.restore(earlier.snapshot());
+    for (const machine of [used, fresh]) machine.restore(snapshot());
 
-    expect(machine.ledger.findOrder(0)).toEqual({ number: 0, name: 'tux', quantity: 3 });
+    const order = used.ledger.findOrder(0);
+    expect([order?.name, order?.cost, order?.time]).toEqual(['tux', undefined, undefined]);
+    expect(order).toEqual(fresh.ledger.findOrder(0));
+    expect(used.ledger.hasComputed).toEqual(fresh.ledger.hasComputed);
+    expect(used.snapshot()).toEqual(fresh.snapshot());
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { computedOf } from '@toystore/contracts';
 import { OptionalContents } from './optional-contents.js';
 import { OrderLedger } from './order-ledger.js';
 
@@ -36,7 +37,8 @@ describe('the optional fields of orders, such as notes', () => {
 
     restored.restore(JSON.parse(JSON.stringify(noted.snapshot())));
 
-    expect(restored.findOrder(0)).toEqual({ number: 0, name: 'tux', quantity: 1, note: 'for Ada' });
+    const computed = { ...computedOf(noted.findOrder(0) ?? {}), cost: undefined, time: undefined };
+    expect(restored.findOrder(0)).toEqual({ number: 0, name: 'tux', quantity: 1, note: 'for Ada', ...computed });
     expect(restored.recomputeHash()).toBe(noted.hash);
     expect(noted.hash).not.toBe(plain.hash);
     expect(JSON.stringify(plain.snapshot())).not.toContain('optional');
