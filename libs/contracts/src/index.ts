@@ -62,7 +62,8 @@ export {
   DebitResults,
   debitsPerBatchMax,
 } from './debits/debit.js';
-export { type Fault, type FaultKind, faultKinds, type KillPoint, killPoints, parseFault } from './faults/fault.js';
+export { type Fault, type FaultKind, faultKinds, type KillPoint, killPoints } from './faults/fault.js';
+export { parseFault } from './faults/parse-fault.js';
 /** `FaultOrder` is the name that `FaultRequest` had in 0.1.0. */
 export { faultMsMax, FaultRequest, FaultRequest as FaultOrder } from './faults/fault-request.js';
 export { FaultReport, PointPassages } from './faults/fault-report.js';

@@ -2,8 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 
 import { parseDto } from '../validation/parse-dto.js';
 
-import { type Fault, parseFault } from './fault.js';
+import type { Fault } from './fault.js';
 import { FaultRequest } from './fault-request.js';
+import { parseFault } from './parse-fault.js';
 
 const read = (json: object): ReturnType<typeof parseFault> => {
   const parsed = parseDto(FaultRequest, json);
