@@ -48,6 +48,7 @@ export type DebitBatchResult =
   | { readonly kind: 'stale_term'; readonly term: number }
   | Unavailable;
 
+/** The result of `openSession`. `till` is the name of a sales session in messages and stored data. */
 export type SessionResult =
   | {
       readonly kind: 'till';
@@ -117,6 +118,9 @@ export type CatalogAuditResult = { readonly kind: 'audit'; readonly audit: Catal
 
 /**
  * A client for the catalog's internal API.
+ *
+ * The order leader sells in a session: it calls `openSession` once, and then `sell` for each batch of orders. Messages
+ * and results call that session a `till`. `debit` only completes orders that release 0.1.0 left open in its log.
  *
  * Every method rejects with a `TransportError` if it receives no usable response. The error's `definite` property is
  * true if the call, such as a debit, was certainly not executed. Debits are always safe to retry.
@@ -284,7 +288,7 @@ export class CatalogClient {
     products = true,
     ...options
   }: CallOptions & { readonly products?: boolean } = {}): Promise<CatalogAuditResult> {
-    return this.books(products ? catalogRoutes.audit : `${catalogRoutes.audit}?products=false`, options);
+    return this.readAudit(products ? catalogRoutes.audit : `${catalogRoutes.audit}?products=false`, options);
   }
 
   /**
@@ -292,10 +296,10 @@ export class CatalogClient {
    * replica, whether or not it is the leader. A replica that is not the leader reports `epoch: 0`.
    */
   auditCopy(options: CallOptions = {}): Promise<CatalogAuditResult> {
-    return this.books(catalogRoutes.auditCopy, options);
+    return this.readAudit(catalogRoutes.auditCopy, options);
   }
 
-  private async books(path: string, options: CallOptions): Promise<CatalogAuditResult> {
+  private async readAudit(path: string, options: CallOptions): Promise<CatalogAuditResult> {
     const { response, target } = await this.sender.get(path, withAllFields(options));
     if (response.status === 200) return { kind: 'audit', audit: readMessage(CatalogAudit, response, target) };
     return unavailableOrThrow(readProblem(response), target);

@@ -1,6 +1,7 @@
 import { Logger, type OnApplicationBootstrap, type OnModuleDestroy, type Provider } from '@nestjs/common';
 import { type HostedGroup, LeaderGroups, type ReplicatedLog } from '@quorumkit/leader';
-import { logVersionMax, logVersionWithCorrections } from '@toystore/contracts';
+import { logVersionMax } from '@toystore/contracts';
+import { OldMemberCheck, type Readiness } from './old-member-check.js';
 
 /**
  * Raises the log version. After this entry, the log may contain the features of `version`. A member that does not
@@ -15,9 +16,6 @@ export interface VersionedGroup extends Pick<HostedGroup, 'commandsNeeded' | 'co
   readonly log: Pick<ReplicatedLog<VersionCommand>, 'propose'>;
 }
 
-/** A peer that supports only an older log format version, as releases before 0.2.0 do, blocks an upgrade. */
-const peerVersionMin = logVersionWithCorrections;
-
 /** The interval at which the members are queried until all of them support the newest version, in ms. */
 const retryIntervalMs = 500;
 
@@ -29,12 +27,11 @@ const retryIntervalMs = 500;
  * new feature. If that member restarts with an earlier release, it stops at the entry that raised the version.
  */
 export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger(LogVersion.name);
+  private readonly oldMembers = new OldMemberCheck(new Logger(LogVersion.name));
   /**
    * The version that each other member last reported, or undefined if it has not responded since this process started.
    */
   private reported = new Map<string, number | undefined>();
-  private rejection: string | undefined;
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
 
@@ -45,13 +42,9 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
     return this.group.commandsNeeded;
   }
 
-  /**
-   * Reports this process as not ready while another member is too old, so that a rolling upgrade stops at its first
-   * step.
-   */
-  get readiness(): { readonly ready: true } | { readonly ready: false; readonly reason: string } {
-    const reason = this.current < peerVersionMin ? this.rejection : undefined;
-    return reason === undefined ? { ready: true } : { ready: false, reason };
+  /** Not ready while another member is too old for a rolling upgrade. */
+  get readiness(): Readiness {
+    return this.oldMembers.readinessAt(this.current);
   }
 
   /**
@@ -99,11 +92,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   private async queryMembers(): Promise<void> {
     const responses = await this.group.commandsOfOthers();
     this.reported = new Map(responses.map(({ id, commands }) => [id, commands ?? this.reported.get(id)]));
-    const old = responses.filter(({ commands = Infinity }) => commands < peerVersionMin).map(({ id }) => id);
-    const rejection = old.length === 0 ? undefined : describeTooOld(old.join(' and '));
-    if (rejection !== undefined && rejection !== this.rejection)
-      this.logger.error(`The upgrade is blocked: ${rejection}.`);
-    this.rejection = rejection;
+    this.oldMembers.update(responses);
   }
 }
 
@@ -117,12 +106,4 @@ export function logVersionProvider(name: string): Provider {
       return new LogVersion(group);
     },
   };
-}
-
-/** Builds the last part of an error message about a process whose release is too old to run alongside this one. */
-export function describeTooOld(who: string): string {
-  return (
-    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.8.0). ` +
-    'Older stores are upgraded through each release in turn, or are stopped first (docs/upgrading.md)'
-  );
 }

@@ -67,7 +67,7 @@ export class PlaceOrder {
     }
     this.inFlight += 1;
     try {
-      return await this.placeAdmitted(
+      return await this.placeOrReplay(
         keyedOrderOf({ fingerprint: fingerprintOf(request), ...request }),
         request.deadline,
       );
@@ -76,7 +76,7 @@ export class PlaceOrder {
     }
   }
 
-  private async placeAdmitted(request: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+  private async placeOrReplay(request: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
     const { order, known } = this.lookUp(request);
     switch (known.kind) {
       case 'finished':
@@ -84,7 +84,7 @@ export class PlaceOrder {
       case 'conflict':
         return keyReused;
       case 'open':
-        return this.awaitSettlement(order, deadline);
+        return this.awaitIntent(order, deadline);
       case 'unknown':
         return this.placeNew(order, deadline);
       default:
@@ -111,6 +111,10 @@ export class PlaceOrder {
     return { order: request, known: { kind: 'unknown' } };
   }
 
+  /**
+   * Places an order whose key is not in the log. It first waits for the leader's session with the catalog, and for a log
+   * version that supports the order's optional fields.
+   */
   private async placeNew(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
     const { leadership, reachability, fields } = this.ports;
     const { sales } = leadership;
@@ -118,17 +122,29 @@ export class PlaceOrder {
     if (!reachability.isReachable && !sales.isPending(order.key))
       return unavailable(`the catalog ${reachability.problem}`);
     if (deadline <= performance.now()) return unavailable('the deadline has passed');
+    if (!sales.isOpen) {
+      await sales.untilOpen(deadline);
+      return this.startOver(order, deadline);
+    }
     const version = versionNeededBy(order);
-    if (sales.isOpen && fields.isOpenFor(version)) return this.sell(sales, order, deadline);
-
-    if (sales.isOpen) {
+    if (!fields.isOpenFor(version)) {
       const blocker = await fields.openFor(version);
       if (blocker !== undefined && leadership.isServing) return fieldNotKnown(order, blocker);
-    } else await sales.untilOpen(deadline);
-    // Look up the idempotency key again: during the wait, an earlier leader or another request may have sold the order.
-    return leadership.isServing ? this.placeAdmitted(order, deadline) : leadership.notLeader();
+      return this.startOver(order, deadline);
+    }
+    return this.sell(sales, order, deadline);
   }
 
+  /**
+   * Repeats the lookup of the idempotency key after a wait, during which an earlier leader or another request may have
+   * sold the order. The repetition ends at the latest when `placeNew` finds that the deadline has passed.
+   */
+  private startOver(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> | PlaceOrderResult {
+    const { leadership } = this.ports;
+    return leadership.isServing ? this.placeOrReplay(order, deadline) : leadership.notLeader();
+  }
+
+  /** Passes the order to the batcher and waits. Without an outcome, it reports whether the order may have been sold. */
   private async sell(sales: SalesBatcher, order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
     const { leadership, waiters, reachability } = this.ports;
     const overload = sales.isPending(order.key) ? undefined : this.overload();
@@ -162,7 +178,7 @@ export class PlaceOrder {
    * Waits for the outcome of an intent: an order that an earlier release logged before its sale, and that has no
    * outcome yet.
    */
-  private async awaitSettlement(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+  private async awaitIntent(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
     const settlement = await this.ports.waiters.wait({ ...order, deadline });
     return settlement === undefined
       ? outcomeUnknown('the order is recorded, but the catalog did not respond in time')

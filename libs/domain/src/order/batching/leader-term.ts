@@ -56,25 +56,28 @@ export class LeaderTerm {
   }
 
   /**
-   * Runs one catalog call and updates the catalog's reachability. Resolves to the result of `send`, or to false if the
-   * call failed or its response is not usable.
+   * Makes one attempt at a catalog call. Resolves to the result of `send`, or to false if the attempt failed and the
+   * caller should `pause` and try again. Never rejects. `send` reports a failure in one of two ways:
+   *
+   * - It throws if the catalog is at fault, which counts against the catalog's reachability.
+   * - It returns false if it has dealt with an unusable response itself, which leaves the reachability as it is.
    */
-  async call<T>(send: (call: CatalogCall) => Promise<T | false>, deadlineMs: number): Promise<T | false> {
+  async tryCall<T>(send: (call: CatalogCall) => Promise<T | false>, deadlineMs: number): Promise<T | false> {
     try {
       const result = await send({ deadlineMs, signal: this.signal });
       if (result !== false) this.onResponse();
       return result;
     } catch (error) {
-      if (!this.isOver) this.failed(error);
+      if (!this.isOver) this.onFailure(error);
       return false;
     }
   }
 
   /**
-   * Handles a request that the catalog rejected without executing it. If the catalog has seen a later term, this method
-   * calls `onFenced`. If the catalog is unavailable, it throws, so that the call counts as an ordinary failure.
+   * Fails the `send` of a `tryCall` whose request the catalog rejected without executing it. If the catalog has seen a
+   * later term, this method calls `onFenced` and returns false. If the catalog is unavailable, it throws.
    */
-  rejected(result: { readonly kind: 'stale_term'; readonly term: number } | Unavailable): false {
+  failAttempt(result: { readonly kind: 'stale_term'; readonly term: number } | Unavailable): false {
     if (result.kind === 'unavailable') throw new ErrorResponse(503, `The catalog is unavailable: ${result.detail}`);
     this.ports.onFenced(result.term);
     return false;
@@ -101,6 +104,7 @@ export class LeaderTerm {
     }
   }
 
+  /** Waits before the next attempt at a catalog call. The delay grows with the catalog's consecutive failures. */
   pause(): Promise<void> {
     return this.pauseAfter(Math.max(1, this.ports.reachability.consecutiveFailures));
   }
@@ -116,7 +120,7 @@ export class LeaderTerm {
     reachability.succeeded();
   }
 
-  private failed(error: unknown): void {
+  private onFailure(error: unknown): void {
     const { reachability, logger } = this.ports;
     const wasReachable = reachability.isReachable;
     if (error instanceof DeadlineExceededError) reachability.stayedSilent();

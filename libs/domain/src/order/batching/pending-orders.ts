@@ -21,17 +21,28 @@ export interface Numbered<T> {
 }
 
 /**
- * The orders that the leader has accepted and that are not in the log yet. Each is waiting to be sent to the catalog,
- * has been sent, or has the catalog's result and is waiting to be recorded.
+ * The orders that the leader has accepted and that are not in the log yet. An order passes through three collections,
+ * which are named after its stage:
+ *
+ * ```text
+ * add() ─▶ waiting ─batch()─▶ sent ─responded()─▶ sold ─recordedThrough()─▶ the order log
+ *             ▲                 │
+ *             └─────────────────┘ notDelivered() or takeOver(), if the catalog has certainly not sold it
+ * ```
  *
  * A request with the idempotency key of a pending order shares that order's outcome. The log does not contain the key
  * yet, so the stock would otherwise be deducted twice.
  */
 export class PendingOrders {
+  /** An index of the orders of all three stages, by idempotency key. */
   private readonly byKey = new Map<string, PendingOrder>();
+  /** The queue for the next batches, oldest first. It is a map so that an order can be withdrawn by its key. */
   private readonly waiting = new Map<string, PendingOrder>();
+  /** The batch in flight. There is at most one, and it is sent again until its outcome is known. */
   private sent: readonly PendingOrder[] = [];
+  /** The number of attempts to send the batch in flight. */
   private timesSent = 0;
+  /** The catalog's results, including those for orders that it rejected. Their sale numbers end at `next - 1`. */
   private sold: RecordedSale[] = [];
   /** The sale number of the first order of the batch in flight or, if there is none, of the next batch. */
   private next = 1;
@@ -171,6 +182,7 @@ export class PendingOrders {
     this.sent = [];
   }
 
+  /** Returns the oldest sales that the log lacks, for its next entry. */
   unrecorded(countMax: number): Numbered<RecordedSale> {
     return { first: this.next - this.sold.length, items: this.sold.slice(0, countMax) };
   }

@@ -9,7 +9,7 @@ import {
   unreachable,
 } from '@toystore/contracts';
 import { BatchSpans } from '../../tracing/batch-spans.js';
-import { describeTooOld } from '../../upgrade/log-version.js';
+import { describeTooOld } from '../../upgrade/old-member-check.js';
 import type { SalesCommand } from '../ledger/order-command.js';
 import { type CatalogCall, ErrorResponse, type LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
@@ -31,10 +31,15 @@ const refusalLogEveryMs = 60_000;
 
 /**
  * Places orders during one term, with one consensus round of the order log per order. It first sells the stock at the
- * catalog, and then writes the key, the order and the outcome to the log in one entry.
+ * catalog, and then writes the key, the order and the outcome to the log in one entry. The work has three parts:
  *
- * If the leader crashes between those two steps, the next leader recovers the unrecorded sales from the catalog when it
- * opens its session:
+ * - The session (`requestSession`, `begin`). The catalog sells only within the latest session, which messages call a
+ *   `till`. Whenever the leader cannot learn the outcome of a batch by sending it again, it opens a new session.
+ * - Selling (`sellBatch`, `requestSales`). The loop in `run` sends the waiting orders, one batch at a time.
+ * - Recording (`record`). A second loop writes the catalog's results to the log while the next batch is being sold.
+ *
+ * If the leader crashes between selling and recording, the next leader recovers the unrecorded sales from the catalog
+ * when it opens its session:
  *
  * 1. Its applied state contains every sale that an earlier leader recorded (`@OnElected`).
  * 2. Opening the session closes all earlier sessions, so they can make no further sales.
@@ -46,10 +51,12 @@ export class SalesBatcher {
   mismatch: string | undefined;
   private readonly pending = new PendingOrders();
   private readonly spans = new BatchSpans(this.pending);
+  /** Wakes `run` when it may have a batch to send, or when the term is over. */
   private readonly work = new Condition();
   /** Wakes the callers of `untilOpen` when this leader can start selling, or when it is clear that it cannot soon. */
   private readonly opening = new Condition();
   private readonly salesHold = new SalesHold(() => this.work.notify());
+  /** The number of the open session. Setting it to undefined makes `run` open a new one. */
   private session: number | undefined;
   /** The version of the catalog's data after the last sale. */
   private version: string | undefined;
@@ -146,6 +153,7 @@ export class SalesBatcher {
     return true;
   }
 
+  /** Forgets a pending order, because its outcome has been applied to the ledger. */
   settle(key: string): void {
     this.pending.settle(key);
   }
@@ -184,12 +192,13 @@ export class SalesBatcher {
         throw new ErrorResponse(reply.status, describeTooOld('a catalog'));
       case 'stale_term':
       case 'unavailable':
-        return this.term.rejected(reply);
+        return this.term.failAttempt(reply);
       default:
         return unreachable(reply);
     }
   }
 
+  /** Starts selling in a new session, after adopting its `open` sales: those that the order log may lack. */
   private async begin({ till, first, open }: SessionView): Promise<void> {
     const { ledger } = this.term.ports;
     // The log's first `sales` entry is empty, and records the first sale number. A replica whose release is too old for
@@ -252,7 +261,7 @@ export class SalesBatcher {
         return true;
       case 'stale_term':
       case 'unavailable':
-        return this.term.rejected(reply);
+        return this.term.failAttempt(reply);
       default:
         return unreachable(reply);
     }
@@ -283,7 +292,7 @@ export class SalesBatcher {
   /** Makes one call to the catalog, and waits for the retry delay if it fails. */
   private async call(send: (call: CatalogCall) => Promise<boolean>): Promise<void> {
     const { options, reachability } = this.term.ports;
-    if (await this.term.call(send, options.timeoutMs)) return;
+    if (await this.term.tryCall(send, options.timeoutMs)) return;
     if (!reachability.isReachable) this.giveUp();
     await this.term.pause();
   }

@@ -13,7 +13,7 @@ export async function settleIntents(term: LeaderTerm): Promise<void> {
   if (ledger.legacy.openCount > 0)
     logger.log(`Term ${term.number} begins with ${ledger.legacy.openCount} open intents; they are rolled forward.`);
   while (ledger.legacy.openCount > 0 && !term.isOver) {
-    const command = await term.call((call) => debitOldest(term, call), options.timeoutMs);
+    const command = await term.tryCall((call) => debitOldest(term, call), options.timeoutMs);
     if (command === false) await term.pause();
     else await term.commit(command, `${command.outcomes.length} outcomes`);
   }
@@ -26,7 +26,7 @@ async function debitOldest(term: LeaderTerm, call: CatalogCall): Promise<Outcome
     .slice(0, options.batchMax)
     .map(({ intent, name, quantity }) => ({ intent, name, quantity }));
   const reply = await catalog.debit({ term: term.number, settledThrough: ledger.legacy.settledThrough, debits }, call);
-  if (reply.kind !== 'results') return term.rejected(reply);
+  if (reply.kind !== 'results') return term.failAttempt(reply);
 
   const outcomes: IntentOutcome[] = [];
   for (const { intent, outcome } of reply.results) {
