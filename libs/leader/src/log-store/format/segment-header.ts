@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { HardState } from '@quorumkit/raft';
+import { parseJson } from '../../primitives/parse-json.js';
 import type { SnapshotRef } from './snapshot-ref.js';
 
 /** A summary of the log up to some position, such as its last index. It does not include the entries themselves. */
@@ -59,7 +60,9 @@ export function readSegmentHeader(file: Buffer): HeaderReading {
   if (length > headerBytesMax || end > file.length) return { kind: 'damaged' };
   const text = file.subarray(fixedBytes, end);
   if (crc32(text) !== file.readUInt32LE(magic.length + 4)) return { kind: 'damaged' };
-  // The checksum matches, so some version of this package wrote the text. Only the format version needs checking.
-  const header = JSON.parse(text.toString('utf8')) as SegmentHeader;
+  // A matching checksum is not enough: a zeroed length and checksum also match, because the CRC-32 of nothing is 0.
+  const header = parseJson(text.toString('utf8')) as SegmentHeader | null | undefined;
+  if (!header) return { kind: 'damaged' };
+  // Some version of this package wrote the text, so only the format version needs checking.
   return header.format === 1 ? { kind: 'intact', header, end } : { kind: 'unknownFormat', format: header.format };
 }
