@@ -1,3 +1,5 @@
+import { normalized } from './normalized.js';
+
 /** The character that separates the integer part from the fraction. */
 export type DecimalMark = '.' | ',';
 
@@ -34,8 +36,7 @@ const exponent = /^(\d)(?:[.,](\d+))?E([-+]?\d{1,2})$/i;
 
 /** Parses a number in European or American notation. Some numbers are ambiguous without the rest of the list. */
 export function readNumber(raw: string): NumberReading {
-  const text = raw
-    .normalize('NFKC')
+  const text = normalized(raw, 'NFKC')
     .replace(/[’\u2019]/g, "'")
     .trim();
   if (plain.test(text)) return { kind: 'number', value: decimal(text, '') };
@@ -60,7 +61,7 @@ export function readNumber(raw: string): NumberReading {
 
 /** Resolves an ambiguous number such as `1.000`, given the decimal mark that the imported file uses. */
 export function settle(raw: string, { mark }: AmbiguousNumber, decimalMark: DecimalMark): Decimal {
-  const text = raw.normalize('NFKC').trim();
+  const text = normalized(raw, 'NFKC').trim();
   const [whole = '', fraction = ''] = text.split(mark);
   return mark === decimalMark ? decimal(whole, fraction) : decimal(whole + fraction, '');
 }
@@ -81,5 +82,12 @@ function readExponent([, first = '', decimals = '', power = '']: RegExpExecArray
 }
 
 function decimal(whole: string, fraction: string): Decimal {
-  return { whole: whole.replace(/^0+(?=\d)/, ''), fraction: fraction.replace(/0+$/, '') };
+  return { whole: whole.replace(/^0+(?=\d)/, ''), fraction: withoutTrailingZeros(fraction) };
+}
+
+/** The regex `/0+$/` would take quadratic time on zeros that another digit follows. */
+function withoutTrailingZeros(digits: string): string {
+  let end = digits.length;
+  while (digits[end - 1] === '0') end -= 1;
+  return digits.slice(0, end);
 }

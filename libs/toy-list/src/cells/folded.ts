@@ -1,15 +1,15 @@
+import { normalized } from './normalized.js';
+
 /** Returns a header or a cell in the form in which it is compared: lower case, without Latin accents or underscores. */
 export function folded(text: string): string {
   const lower = text.toLowerCase();
-  const plain = /^[ -~]*$/.test(lower)
-    ? lower
-    : lower
-        .normalize('NFKD')
-        .replace(/[\u0300-\u036f]/g, '')
-        .normalize('NFC')
-        .replaceAll('ł', 'l')
-        .replaceAll('’', "'");
+  const plain = /^[ -~]*$/.test(lower) ? lower : withoutAccents(lower).replaceAll('’', "'");
   return plain.replace(/[\s_]+/g, ' ').trim();
+}
+
+function withoutAccents(text: string): string {
+  const stripped = normalized(text, 'NFKD').replace(/[\u0300-\u036f]/g, '');
+  return normalized(stripped, 'NFC').replaceAll('ł', 'l');
 }
 
 /** Compares two texts that `folded` has normalized. A `*` in the pattern matches any characters. */

@@ -1,3 +1,4 @@
+import { normalized } from '../cells/normalized.js';
 import { identifierHeader } from './column-words.js';
 import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
@@ -14,7 +15,7 @@ export interface KeyIndex {
 
 /** Returns a cell in the form in which references are compared. `id:3` and `3.0` both mean 3, and 0 means none. */
 export function keyIn(row: Row, offset: number): string {
-  const key = (row.cells[offset] ?? '').normalize('NFC').toLowerCase();
+  const key = normalized(row.cells[offset] ?? '', 'NFC').toLowerCase();
   return key.replace(/^id:|(?<=\d)[.,]0{1,4}$/g, '').replace(/^(?:0|-|null)$/, '');
 }
 

@@ -1,3 +1,4 @@
+import { normalized } from '../cells/normalized.js';
 import { keyHeader } from './column-words.js';
 import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
@@ -88,7 +89,7 @@ export function productRows(header: ListHeader, rows: readonly Row[], columns: R
   const linked = rows.map((row): ProductRow => {
     const cell = (offset: number): string => row.cells[offset] ?? '';
     const kind = kindOf(cell(columns.kind));
-    const handle = cell(columns.product).normalize('NFC').toLowerCase();
+    const handle = normalized(cell(columns.product), 'NFC').toLowerCase();
     const isVariant = kind === 'variant';
     let head: Row | undefined;
     if (isVariant && columns.parent !== -1) head = parents.get(cell(columns.parent));
