@@ -1,7 +1,20 @@
-import { type OrderNumber, parseOrderNumber } from '@toystore/contracts';
+import { randomUUID } from 'node:crypto';
+import { describeKeyProblem, type OrderNumber, parseIdempotencyKey, parseOrderNumber } from '@toystore/contracts';
 import { ParsedBy, ProblemError } from '@toystore/service';
 
 export class OrderParams {
   @ParsedBy(parseOrderNumber, () => new ProblemError('order-not-found', 'Order numbers are 0, 1, 2, …'))
   readonly number!: OrderNumber;
+}
+
+/**
+ * Returns the key in an `Idempotency-Key` header, or a new key if the header is missing. The handler calls this instead
+ * of a pipe, so that an invalid body is reported before an invalid key.
+ */
+export function parseOrGenerateKey(header: string | undefined): string {
+  if (header === undefined) return randomUUID();
+  const key = parseIdempotencyKey(header);
+  if (key === undefined)
+    throw new ProblemError('invalid-idempotency-key', `${describeKeyProblem(header)} Nothing was placed.`);
+  return key;
 }

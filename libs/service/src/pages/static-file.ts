@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { holds } from './if-none-match.js';
+import { holds as matchesEtag } from './if-none-match.js';
 
 /** A small file that is served from memory, and does not change while the process runs. */
 export interface StaticFile {
@@ -34,6 +34,6 @@ export function staticFile(body: Buffer, contentType: string): StaticFile {
 /** Responds with 200 and the file, or with 304 if the client's cached copy is current. */
 export function sendStaticFile(file: StaticFile, request: FastifyRequest, reply: FastifyReply): void {
   void reply.header('etag', file.etag).header('cache-control', 'no-cache').header('x-content-type-options', 'nosniff');
-  if (holds(request.headers['if-none-match'], file.etag)) void reply.code(304).send();
+  if (matchesEtag(request.headers['if-none-match'], file.etag)) void reply.code(304).send();
   else void reply.type(file.contentType).send(file.body);
 }
