@@ -35,6 +35,10 @@ describe('StockReadiness', () => {
     expect(await readinessAfter('lease', 'reads', 'nothing', 'reads')).toEqual([true, true, false, true]);
   });
 
+  it('is ready immediately when a lease follows failed reads, until a read fails again', async () => {
+    expect(await readinessAfter('nothing', 'lease', 'reads', 'nothing')).toEqual([false, true, true, false]);
+  });
+
   it('waits briefly for the first lease, and then starts without it', async () => {
     expect(await readinessAfter('nothing', 'reads', 'reads', 'reads')).toEqual([false, false, false, true]);
   });

@@ -16,9 +16,12 @@ const probedName = 'readiness-probe';
  */
 @Injectable()
 export class StockReadiness implements OnModuleInit {
-  private leaseSeenAt = -Infinity;
-  private startingUntil = Infinity;
-  private mayProbe = false;
+  /** When the lease was last seen in force. Undefined until the first lease. */
+  private leaseSeenAt: number | undefined;
+  /** When a probe first found the catalog readable. The wait for the first lease starts then. */
+  private firstReadableAt: number | undefined;
+  private isStarted = false;
+  private isProbing = false;
 
   constructor(
     private readonly cache: CoherentCache,
@@ -32,32 +35,43 @@ export class StockReadiness implements OnModuleInit {
 
   /** Call this when the cache starts to request its lease. */
   start(): void {
-    this.mayProbe = true;
+    this.isStarted = true;
   }
 
+  /** Reads from the catalog while there is no lease, which keeps `CatalogReader.lastRead` up to date. */
   @Interval(probeIntervalMs)
   async probe(): Promise<void> {
-    if (this.noteLease() || !this.mayProbe || this.readiness.isDraining) return;
-    this.mayProbe = false;
+    if (this.observeLease()) return;
+    if (!this.isStarted || this.isProbing || this.readiness.isDraining) return;
+    this.isProbing = true;
     await Promise.allSettled([this.catalog.product(probedName)]);
-    this.mayProbe = true;
-    if (this.canRead) this.startingUntil = Math.min(this.startingUntil, performance.now() + firstLeaseWaitMs);
+    this.isProbing = false;
+    if (this.isCatalogReadable()) this.firstReadableAt ??= performance.now();
   }
 
   private check(): ReadinessResult {
-    if (this.noteLease() || (this.canRead && performance.now() >= this.startingUntil)) return { ready: true };
+    if (this.observeLease()) return { ready: true };
+    if (this.isCatalogReadable() && !this.isWaitingForFirstLease()) return { ready: true };
     return { ready: false, reason: 'no lease from the catalog is in force' };
   }
 
-  private get canRead(): boolean {
-    return Math.max(this.leaseSeenAt, this.catalog.succeededAt) > this.catalog.failedAt;
+  /** Returns whether the lease is in force, and records the time if it is. */
+  private observeLease(): boolean {
+    const { leaseInForce } = this.cache.stats();
+    if (leaseInForce) this.leaseSeenAt = performance.now();
+    return leaseInForce;
   }
 
-  /** Returns whether the lease is in force. */
-  private noteLease(): boolean {
-    if (!this.cache.stats().leaseInForce) return false;
-    this.leaseSeenAt = performance.now();
-    this.startingUntil = -Infinity;
-    return true;
+  /** The most recent evidence decides: the lease in force, or the result of a read. */
+  private isCatalogReadable(): boolean {
+    const { lastRead } = this.catalog;
+    if (lastRead?.succeeded) return true;
+    if (this.leaseSeenAt === undefined) return false;
+    return lastRead === undefined || this.leaseSeenAt > lastRead.endedAt;
+  }
+
+  private isWaitingForFirstLease(): boolean {
+    if (this.leaseSeenAt !== undefined) return false;
+    return this.firstReadableAt === undefined || performance.now() < this.firstReadableAt + firstLeaseWaitMs;
   }
 }

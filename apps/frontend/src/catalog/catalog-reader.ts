@@ -18,6 +18,8 @@ export const pagesMax = productsMax / productsPerPage;
 /** The deadline of one read from the catalog. */
 export const readDeadlineMs = 3000;
 
+type CatalogRequest<T> = (deadlineMs: number) => Promise<T>;
+
 const unreachable: Unavailable = {
   kind: 'unavailable',
   detail: 'The catalog cannot be reached at the moment. Try again shortly.',
@@ -36,21 +38,17 @@ const timedOut: Unavailable = {
  */
 @Injectable()
 export class CatalogReader {
-  /** When a read last succeeded and last failed, on the time scale of `performance.now()`. */
-  succeededAt = -Infinity;
-  failedAt = -Infinity;
-  /**
-   * The reads that have timed out in this turn of the event loop. A read that was queued behind one starts in the same
-   * turn, and fails with it, so that its shoppers do not wait for a second deadline.
-   */
-  private readonly justTimedOut = new Set<string>();
+  /** The most recent read that has ended, for the readiness check. `endedAt` is a value of `performance.now()`. */
+  lastRead: { readonly succeeded: boolean; readonly endedAt: number } | undefined;
+  /** The keys of the reads that have timed out in this turn of the event loop. See `failQueuedReads`. */
+  private readonly timedOutKeys = new Set<string>();
   /** The list requests, by page number. Concurrent callers that want the same page share a request. */
   private readonly lists = new Map<number | undefined, NextFlight<StockListResult>>();
 
   constructor(@Inject(CatalogClient) private readonly catalog: Pick<CatalogClient, 'getProduct' | 'listProducts'>) {}
 
   product(name: string): Promise<StockResult> {
-    return this.query(`product ${name}`, (remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
+    return this.read(`product ${name}`, (deadlineMs) => this.catalog.getProduct(name, { deadlineMs }));
   }
 
   /** The catalog's response for a product that does not exist; undefined if it exists or the catalog is unavailable. */
@@ -68,45 +66,57 @@ export class CatalogReader {
 
   /** @param page from 1 to {@link pagesMax}; if omitted, all products are returned */
   list(page?: number): Promise<StockListResult> {
-    const known = this.lists.get(page);
-    if (known !== undefined) return known.run();
-    const flights = new NextFlight(() =>
-      this.query(`page ${page}`, (remainingMs) => this.catalog.listProducts({ page, deadlineMs: remainingMs })),
-    );
-    this.lists.set(page, flights);
+    let flights = this.lists.get(page);
+    if (flights === undefined) {
+      flights = new NextFlight(() =>
+        this.read(`page ${page}`, (deadlineMs) => this.catalog.listProducts({ page, deadlineMs })),
+      );
+      this.lists.set(page, flights);
+    }
     return flights.run();
   }
 
-  private async query<T extends { readonly kind: string }>(
+  /** @param key identifies what is read, so that a timeout affects only other reads of the same data */
+  private async read<T extends { readonly kind: string }>(
     key: string,
-    request: (remainingMs: number) => Promise<T>,
+    request: CatalogRequest<T>,
   ): Promise<T | Unavailable> {
-    if (this.justTimedOut.has(key)) return timedOut;
-    let result: T | Unavailable = unreachable;
+    if (this.timedOutKeys.has(key)) return timedOut;
     try {
-      return (result = await this.send(request));
-    } finally {
-      this[result.kind === 'unavailable' ? 'failedAt' : 'succeededAt'] = performance.now();
-      if (result === timedOut) {
-        this.justTimedOut.add(key);
-        setImmediate(() => this.justTimedOut.delete(key));
-      }
-    }
-  }
-
-  private async send<T>(request: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
-    const deadline = performance.now() + readDeadlineMs;
-    try {
-      return await request(readDeadlineMs).catch((error: unknown) => {
-        // A keep-alive connection that was closed by a restart of the catalog only fails when it is next used, so the
-        // request is retried once. A refused connection is a definite failure and is not retried.
-        if (error instanceof ConnectionFailedError && !error.definite) return request(deadline - performance.now());
-        throw error;
-      });
+      const result = await sendWithRetry(request);
+      this.lastRead = { succeeded: result.kind !== 'unavailable', endedAt: performance.now() };
+      return result;
     } catch (error) {
-      if (error instanceof DeadlineExceededError) return timedOut;
+      this.lastRead = { succeeded: false, endedAt: performance.now() };
+      if (error instanceof DeadlineExceededError) {
+        this.failQueuedReads(key);
+        return timedOut;
+      }
       if (error instanceof ConnectionFailedError || error instanceof CallAbortedError) return unreachable;
       throw error;
     }
+  }
+
+  /**
+   * `NextFlight` and the cache may have queued a second read behind the one that has timed out. That read starts in
+   * this turn of the event loop. It fails immediately, so that its shoppers do not wait for a second deadline.
+   */
+  private failQueuedReads(key: string): void {
+    this.timedOutKeys.add(key);
+    setImmediate(() => this.timedOutKeys.delete(key));
+  }
+}
+
+/**
+ * A keep-alive connection that was closed by a restart of the catalog only fails when it is next used, so the request
+ * is retried once, within the same deadline. A refused connection is a definite failure and is not retried.
+ */
+async function sendWithRetry<T>(request: CatalogRequest<T>): Promise<T> {
+  const deadline = performance.now() + readDeadlineMs;
+  try {
+    return await request(readDeadlineMs);
+  } catch (error) {
+    if (error instanceof ConnectionFailedError && !error.definite) return request(deadline - performance.now());
+    throw error;
   }
 }
