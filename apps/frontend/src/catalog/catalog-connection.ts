@@ -4,7 +4,7 @@ import { CatalogGroupTransport, type Peer, PeerConnections } from '@toystore/clu
 import { catalogRoutes, type HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, JsonLogger } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
-import { traceTo } from '../nomination/directory-trace.js';
+import { logDirectoryEvents } from '../nomination/directory-log.js';
 
 const connections = 32;
 /** Lists are large, and use HTTP. */
@@ -41,7 +41,7 @@ export class CatalogConnection implements OnApplicationBootstrap, OnApplicationS
       auth: authenticator.calling,
       heartbeatIntervalMs: this.hasStandBys ? heartbeatIntervalMs : 0,
       attemptTimeoutMs,
-      trace: traceTo(logger, 'catalog'),
+      trace: logDirectoryEvents(logger, 'catalog'),
     });
     this.directory.leader$().subscribe((leader) => (this.leader = leader ?? this.leader));
     const connect = (catalog: Peer): HttpTransport => peers.open(catalog, { connections, streamedReads });

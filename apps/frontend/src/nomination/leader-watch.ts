@@ -17,13 +17,14 @@ export const heartbeatName = 'leader-heartbeat';
 export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {
   /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
   leader: Leader | undefined;
+  /** A working leader that this frontend cannot use. It is looked for only while `leader` is undefined. */
   missedLeader: MissedLeader | undefined;
   /** Whether a leader was ever found. The frontend stays ready after losing it, as requests wait for the next one. */
   hasFoundLeader = false;
   /** Before the first heartbeat, a missing leader may only mean that discovery has not finished. */
   hasHeartbeatStarted = false;
   private changes: Subscription | undefined;
-  private beating = false;
+  private isHeartbeatRunning = false;
 
   constructor(
     private readonly directory: LeaderDirectory,
@@ -63,11 +64,11 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
   @Interval(heartbeatName, heartbeatIntervalMsDefault)
   async heartbeat(): Promise<void> {
     this.hasHeartbeatStarted = true;
-    if (this.beating) return;
-    this.beating = true;
+    if (this.isHeartbeatRunning) return;
+    this.isHeartbeatRunning = true;
     await this.directory.checkLeader();
     if (this.leader === undefined) await this.lookForMissedLeader();
-    this.beating = false;
+    this.isHeartbeatRunning = false;
   }
 
   private async lookForMissedLeader(): Promise<void> {

@@ -3,7 +3,7 @@ import { LeaderDirectory } from '@quorumkit/leader';
 import { CoarseClock } from '@toystore/cluster';
 import { HmacAuthenticator, JsonLogger } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
-import { traceTo } from './directory-trace.js';
+import { logDirectoryEvents } from './directory-log.js';
 import { LeaderWatch } from './leader-watch.js';
 
 /**
@@ -40,7 +40,7 @@ function createDirectory(
       // Disable the built-in check of the leader, because `LeaderWatch` runs it as a scheduled job.
       heartbeatIntervalMs: 0,
       attemptTimeoutMs,
-      trace: traceTo(logger),
+      trace: logDirectoryEvents(logger),
     },
     { clock: new CoarseClock() },
   );

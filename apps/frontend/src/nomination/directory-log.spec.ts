@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { createJsonLogger } from '@toystore/service';
-import { traceTo } from './directory-trace.js';
+import { logDirectoryEvents } from './directory-log.js';
 
 const leader = { id: 'order-3', url: 'http://order-3', term: 7 };
 
-describe('the frontend’s logging of leader discovery (traceTo)', () => {
+describe('the frontend’s logging of leader discovery (logDirectoryEvents)', () => {
   it('logs a suspected leader failure only once, however many requests fail, until a leader is found again', () => {
     const lines: string[] = [];
-    const trace = traceTo(
+    const trace = logDirectoryEvents(
       createJsonLogger({
         level: 'info',
         worker: 'frontend-1',
