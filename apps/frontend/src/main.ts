@@ -18,7 +18,7 @@ async function bootstrap(service: ServiceRun): Promise<void> {
   );
   await compressLists(app);
   traceRequests(app.getHttpServer());
-  app.get(ApiDocument).describe(app);
+  app.get(ApiDocument).attach(app);
 
   const internalApp = await NestFactory.create<NestFastifyApplication>(
     InternalModule.alongside(app),

@@ -14,20 +14,23 @@ import { describeValidatedProperties } from './validated-properties.js';
 @Injectable()
 export class ApiDocument {
   private application: INestApplication | undefined;
-  private described: StaticFile | undefined;
+  private generated: StaticFile | undefined;
 
   constructor(@Inject(frontendConfig.KEY) private readonly config: FrontendConfig) {}
 
-  describe(application: INestApplication): void {
+  /** Call this at startup. Swagger needs the application itself, which Nest cannot inject. */
+  attach(application: INestApplication): void {
     this.application = application;
   }
 
   get file(): StaticFile | undefined {
-    return (this.described ??= this.application && documentOf(this.application, this.config.currency));
+    if (this.application === undefined) return undefined;
+    this.generated ??= generateDocument(this.application, this.config.currency);
+    return this.generated;
   }
 }
 
-function documentOf(application: INestApplication, currency: string): StaticFile {
+function generateDocument(application: INestApplication, currency: string): StaticFile {
   describeMessages();
   const outline = new DocumentBuilder()
     .setTitle('Toy Store')

@@ -12,8 +12,8 @@ interface DescribedHeader {
   readonly isIn: (operation: string, status: number) => boolean;
 }
 
-const products = ['GET /products', 'GET /products/{name}'];
-const hasContents = (status: number): boolean => status === 200 || status === 304;
+const productReads = ['GET /products', 'GET /products/{name}'];
+const isOkOrNotModified = (status: number): boolean => status === 200 || status === 304;
 
 /** The API's response headers. Headers that every HTTP server sends are omitted. */
 const responseHeaders: Readonly<Record<string, DescribedHeader>> = {
@@ -40,7 +40,7 @@ const responseHeaders: Readonly<Record<string, DescribedHeader>> = {
   ETag: {
     description: 'Send this value in `If-None-Match` to make a conditional request',
     type: 'string',
-    isIn: (operation, status) => products.includes(operation) && hasContents(status),
+    isIn: (operation, status) => productReads.includes(operation) && isOkOrNotModified(status),
   },
   Link: {
     description: 'The URL of the next page, if there is one',
@@ -50,12 +50,12 @@ const responseHeaders: Readonly<Record<string, DescribedHeader>> = {
   'Cache-Status': {
     description: 'How the cache handled the request, for example as a hit or a miss (RFC 9211)',
     type: 'string',
-    isIn: (operation, status) => operation === 'GET /products/{name}' && (hasContents(status) || status === 404),
+    isIn: (operation, status) => operation === 'GET /products/{name}' && (isOkOrNotModified(status) || status === 404),
   },
   Age: {
     description: 'Seconds since the toy was read from the catalog',
     type: 'integer',
-    isIn: (operation, status) => operation === 'GET /products/{name}' && hasContents(status),
+    isIn: (operation, status) => operation === 'GET /products/{name}' && isOkOrNotModified(status),
   },
 };
 
@@ -70,14 +70,14 @@ const ifNoneMatch = {
 /** Adds the headers that several routes share to each request and response in which they can occur. */
 export function describeHeaders({ paths }: OpenAPIObject): void {
   for (const [path, { get, post }] of Object.entries(paths)) {
-    if (get !== undefined) describeIn(get, `GET ${path}`);
-    if (post !== undefined) describeIn(post, `POST ${path}`);
-    if (get !== undefined && products.includes(`GET ${path}`))
+    if (get !== undefined) describeResponseHeaders(get, `GET ${path}`);
+    if (post !== undefined) describeResponseHeaders(post, `POST ${path}`);
+    if (get !== undefined && productReads.includes(`GET ${path}`))
       get.parameters = [...(get.parameters ?? []), ifNoneMatch];
   }
 }
 
-function describeIn({ responses }: Operation, operation: string): void {
+function describeResponseHeaders({ responses }: Operation, operation: string): void {
   for (const [status, response] of Object.entries(responses)) {
     const headers = Object.entries(responseHeaders).flatMap(([name, { description, type, isIn }]) =>
       isIn(operation, Number(status)) ? [[name, { description, schema: { type } }]] : [],

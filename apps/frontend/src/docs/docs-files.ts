@@ -9,7 +9,7 @@ import { applicationFolder } from '../application-folder.js';
  */
 export class DocsFiles {
   private readonly locations: ReadonlyMap<string, URL>;
-  private readonly read = new Map<string, Promise<StaticFile>>();
+  private readonly cached = new Map<string, Promise<StaticFile>>();
 
   constructor() {
     const own = new URL('src/docs/', applicationFolder);
@@ -28,12 +28,12 @@ export class DocsFiles {
   async find(name: string): Promise<StaticFile | undefined> {
     const location = this.locations.get(name);
     if (!location) return undefined;
-    let file = this.read.get(name);
+    let file = this.cached.get(name);
     if (!file) {
       file = readStaticFile(location);
-      this.read.set(name, file);
+      this.cached.set(name, file);
       // A failed read is not cached, so the next request retries it.
-      file.catch(() => this.read.delete(name));
+      file.catch(() => this.cached.delete(name));
     }
     return file;
   }

@@ -1,8 +1,9 @@
 import type { INestApplication, Type } from '@nestjs/common';
-import { MetadataScanner, ModulesContainer } from '@nestjs/core';
 import type { OpenAPIObject } from '@nestjs/swagger';
 import { getMetadataStorage, type MetadataStorage, ValidationTypes } from 'class-validator';
+import { parameterTypes } from './parameter-types.js';
 
+/** What one class-validator decorator, such as `@Min(1)`, has recorded about a property. */
 type Rule = ReturnType<MetadataStorage['getTargetValidationMetadatas']>[number];
 
 interface ObjectSchema {
@@ -29,47 +30,58 @@ const keywords: Readonly<Record<string, (...constraints: unknown[]) => object>> 
 };
 
 /**
- * Makes the schemas of request bodies match the global pipe. They gain the properties that only class-validator's
- * decorators declare, and forbid all others. The pipe does not check a class without rules, so its schema stays open.
- * Responses stay open too, because a later release may add fields to them.
+ * Makes the schemas of request bodies match the global pipe. Swagger ignores class-validator's decorators, so it would
+ * omit a property such as `@IsInt() @Min(1) stars`. This function adds it as `{ type: 'integer', minimum: 1 }`, and
+ * forbids undeclared properties.
+ *
+ * The pipe does not check a class without rules, so its schema stays open. Responses stay open too, because a later
+ * release may add fields to them.
  */
 export function describeValidatedProperties({ components }: OpenAPIObject, application: INestApplication): void {
-  for (const type of parameterTypes(application)) {
-    const schema = components?.schemas?.[type.name] as ObjectSchema | undefined;
-    const rules = getMetadataStorage().getTargetValidationMetadatas(type, '', true, false);
+  for (const dto of parameterTypes(application)) {
+    const schema = components?.schemas?.[dto.name] as ObjectSchema | undefined;
+    const rules = rulesOf(dto);
     if (schema === undefined || rules.length === 0) continue;
-    const defaults = new type() as Record<string, unknown>;
-    for (const { propertyName: name } of rules) {
-      if (schema.properties?.[name] !== undefined) continue;
-      const own = rules.filter(({ propertyName }) => propertyName === name);
-      const conditions = own.filter((rule) => rule.type === ValidationTypes.CONDITIONAL_VALIDATION);
-      // Under `@ValidateIf`, the rules may not apply at all.
-      const property = conditions.every((rule) => rule.name === 'isOptional') ? schemaOf(own) : {};
-      schema.properties = { ...schema.properties, [name]: property };
-      if (conditions.length === 0 && defaults[name] === undefined && Object.keys(property).length > 0)
-        schema.required = [...(schema.required ?? []), name];
-    }
+    addMissingProperties(schema, dto, rules);
     schema.additionalProperties = false;
   }
 }
 
-function schemaOf(rules: readonly Rule[]): object {
-  const merged = (some: readonly Rule[]): object =>
-    some.reduce((schema, { name = '', constraints = [] }) => ({ ...schema, ...keywords[name]?.(...constraints) }), {});
-  const ofItems = rules.filter(({ each }) => each);
-  return ofItems.length > 0 ? { type: 'array', items: merged(ofItems) } : merged(rules);
+/** Returns the rules of all properties of a class, including inherited ones. */
+function rulesOf(dto: Type): Rule[] {
+  return getMetadataStorage().getTargetValidationMetadatas(dto, '', true, false);
 }
 
-/** The declared types of the parameters of all controllers' methods. */
-function parameterTypes(application: INestApplication): ReadonlySet<Type> {
-  const scanner = new MetadataScanner();
-  const types = [...application.get(ModulesContainer).values()]
-    .flatMap(({ controllers }) => [...controllers.values()])
-    .map(({ metatype }) => metatype?.prototype as object)
-    .flatMap((prototype) =>
-      scanner
-        .getAllMethodNames(prototype)
-        .flatMap((name): unknown => Reflect.getMetadata('design:paramtypes', prototype, name)),
-    );
-  return new Set(types.filter((type): type is Type => typeof type === 'function'));
+function addMissingProperties(schema: ObjectSchema, dto: Type, rules: readonly Rule[]): void {
+  const defaults = new dto() as Record<string, unknown>;
+  for (const name of new Set(rules.map((rule) => rule.propertyName))) {
+    if (schema.properties?.[name] !== undefined) continue;
+    const propertyRules = rules.filter((rule) => rule.propertyName === name);
+    const property = propertySchema(propertyRules);
+    schema.properties = { ...schema.properties, [name]: property };
+
+    // Without a known rule, it is unknown whether the pipe accepts a missing value.
+    const hasKnownRule = Object.keys(property).length > 0;
+    const isOptional = propertyRules.some(isCondition) || defaults[name] !== undefined;
+    if (hasKnownRule && !isOptional) schema.required = [...(schema.required ?? []), name];
+  }
+}
+
+function propertySchema(rules: readonly Rule[]): object {
+  // Under `@ValidateIf`, the rules may not apply at all, so the schema allows any value.
+  if (rules.some((rule) => isCondition(rule) && rule.name !== 'isOptional')) return {};
+  // A rule with `{ each: true }` applies to the items of an array.
+  const itemRules = rules.filter((rule) => rule.each);
+  return itemRules.length > 0 ? { type: 'array', items: keywordsOf(itemRules) } : keywordsOf(rules);
+}
+
+/** Whether the rule is `@IsOptional()` or `@ValidateIf()`. */
+function isCondition(rule: Rule): boolean {
+  return rule.type === ValidationTypes.CONDITIONAL_VALIDATION;
+}
+
+function keywordsOf(rules: readonly Rule[]): object {
+  const schema = {};
+  for (const { name = '', constraints = [] } of rules) Object.assign(schema, keywords[name]?.(...constraints));
+  return schema;
 }

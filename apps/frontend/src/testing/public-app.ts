@@ -118,7 +118,7 @@ export async function publicApp({
     .compile();
   const application = module.createNestApplication<NestFastifyApplication>(adapter, { logger });
   await compressLists(application);
-  application.get(ApiDocument).describe(application);
+  application.get(ApiDocument).attach(application);
   configure?.(application);
   await application.init();
   await application.getHttpAdapter().getInstance().ready();
