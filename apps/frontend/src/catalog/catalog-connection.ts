@@ -7,7 +7,7 @@ import { type FrontendConfig, frontendConfig } from '../config/frontend.config.j
 import { logDirectoryEvents } from '../nomination/directory-log.js';
 
 const connections = 32;
-/** Lists are large, and use HTTP. */
+/** Reads below this path, of single products, share a persistent stream. Lists are large, and use HTTP. */
 const streamedReads = `${catalogRoutes.products}/`;
 
 /** How often to check which catalog replica leads, so that even an idle cache gets its lease from a new leader. */

@@ -50,18 +50,24 @@ export class OrderGroupClient implements OrderGroup, OnApplicationShutdown {
     await Promise.all([...this.connected.values()].map(({ transport }) => transport.close()));
   }
 
+  /** Returns the client for a replica, and connects to it if it is new or its address has changed. */
   replica({ id, url }: Leader): OrderClient {
     const existing = this.connected.get(id);
-    this.connected.delete(id);
     if (existing !== undefined && existing.url !== url) void existing.transport.close();
     const connected = existing?.url === url ? existing : this.newConnection(id, url);
+    // A `Map` keeps insertion order, so inserting the entry again marks it as the most recently used.
+    this.connected.delete(id);
     this.connected.set(id, connected);
-    for (const [oldest, { transport }] of this.connected) {
-      if (this.connected.size <= replicasMax) break;
-      this.connected.delete(oldest);
+    this.closeLeastRecentlyUsed();
+    return connected.replica;
+  }
+
+  private closeLeastRecentlyUsed(): void {
+    for (const [id, { transport }] of this.connected) {
+      if (this.connected.size <= replicasMax) return;
+      this.connected.delete(id);
       void transport.close();
     }
-    return connected.replica;
   }
 
   private newConnection(id: string, url: string): Connected {

@@ -13,13 +13,17 @@ import { OrderGroupClient } from './order-group.client.js';
 import { readFailureProblem, readRetryAfterMs } from './read-failure-problem.js';
 import { requestTargetOf } from './request-target.js';
 
+/** A result that ends the retries: a response of the leader, or one that the transport rejected. */
 type FinalResponse =
   ({ readonly kind: 'response' } & Exchanged) | { readonly kind: 'unusable'; readonly error: UnexpectedAnswerError };
 
 /** Only this text distinguishes the 404 of a replica's router from a route's own `NotFoundException`. */
 const noRouteDetail = 'No route matches this path.';
 
-/** Reads from the current leader of the order replicas. */
+/**
+ * Calls any GET route on the current leader of the order replicas. It is an extension point for the routes that a fork
+ * adds, as docs/contributing/leader-route.md describes. The store's own lookup of an order uses `LookUpOrder` instead.
+ */
 @Injectable()
 export class OrderLeader {
   constructor(
@@ -41,7 +45,7 @@ export class OrderLeader {
       this.group.replica(leader).get(target, options).catch(unusableOrThrow),
     );
     if (found.kind === 'no_leader' || found.kind === 'overloaded') throw readFailureProblem(found.kind);
-    if (found.kind === 'unusable') throw this.logged(found.error);
+    if (found.kind === 'unusable') throw this.logUnusable(found.error);
     // The response is parsed after the retries. Otherwise a bug in the route would be retried until the deadline, and
     // then be reported as a missing leader.
     return this.parse(type, found);
@@ -59,15 +63,15 @@ export class OrderLeader {
       }
       if (!(error instanceof UnexpectedAnswerError)) throw error;
       // `LeaderErrorFilter` reports a full queue of reads without one of the store's problem types.
-      if (error.status !== 429) throw this.logged(error);
+      if (error.status !== 429) throw this.logUnusable(error);
       throw new ProblemError('overloaded', 'Too many requests are waiting at the order leader. Try again.', {
         retryAfterMs: readRetryAfterMs,
       });
     }
   }
 
-  /** The shopper's response omits the reason, so it must be in the log. */
-  private logged(error: UnexpectedAnswerError): UnexpectedAnswerError {
+  /** The shopper's response omits the reason, so it must be in the log. Returns the error, to be thrown. */
+  private logUnusable(error: UnexpectedAnswerError): UnexpectedAnswerError {
     this.logger.write('warn', 'the response of the order leader cannot be used', { why: error.message });
     return error;
   }

@@ -30,8 +30,8 @@ export async function compressLists(application: NestFastifyApplication): Promis
  */
 const weakenTag: onSendHookHandler = (request, reply, payload, done) => {
   const tag = String(reply.getHeader('etag'));
-  const held = request.headers['if-none-match'] ?? '';
-  if (reply.hasHeader('content-encoding') || (reply.statusCode === 304 && held.includes(`W/${tag}`)))
+  const ifNoneMatch = request.headers['if-none-match'] ?? '';
+  if (reply.hasHeader('content-encoding') || (reply.statusCode === 304 && ifNoneMatch.includes(`W/${tag}`)))
     void reply.header('etag', `W/${tag}`);
   done(null, payload);
 };
