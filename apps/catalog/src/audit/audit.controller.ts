@@ -2,7 +2,7 @@ import { Controller, Delete, Get, Header, HttpCode, Post, Query } from '@nestjs/
 import { type HostedGroup, LeaderGroups } from '@quorumkit/leader';
 import { type CatalogAudit, catalogRoutes, encodeCapture, type ProductAudit } from '@toystore/contracts';
 import { CatalogEpoch, type ProductFigures, StockStateMachine } from '@toystore/domain/catalog';
-import { openEpoch } from '../stock/open-epoch.js';
+import { requireEpoch } from '../stock/stock-problems.js';
 import { PendingCaptures } from './pending-captures.js';
 
 /** Serves each product's stock figures, for the checks that compare them with the orders and between catalogs. */
@@ -19,7 +19,7 @@ export class AuditController {
   /** The order leader probes the catalog every second with `products=false`, whose cost does not grow with the stock. */
   @Get()
   audit(@Query('products') products: unknown): CatalogAudit {
-    return this.auditForEpoch(openEpoch(this.epoch), products === 'false' ? [] : this.products());
+    return this.auditForEpoch(requireEpoch(this.epoch), products === 'false' ? [] : this.products());
   }
 
   /**

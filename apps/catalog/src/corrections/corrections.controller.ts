@@ -17,9 +17,8 @@ import {
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
-import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
-import { toRetryableProblem } from '../stock/repeat-later.js';
+import { requireEpoch, toRetryableProblem } from '../stock/stock-problems.js';
 import { describeCorrection } from './describe-correction.js';
 
 const suggestionsMax = 3;
@@ -43,7 +42,7 @@ export class CorrectionsController {
   @HttpCode(200)
   async correct(@Body() request: ToyCorrection): Promise<ToyCorrectionReport> {
     const correction = correctionOf(request);
-    openEpoch(this.epoch);
+    requireEpoch(this.epoch);
     const outcome = await this.corrections
       .correct(correction, request.key, operatorDeadline())
       .catch((error: unknown) => {

@@ -9,7 +9,7 @@ import {
 } from '@toystore/contracts';
 import { ReadStock } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
-import { catalogStarting } from '../stock/open-epoch.js';
+import { catalogStarting } from '../stock/stock-problems.js';
 
 /** Serves the products and their stock. Each response includes the catalog's data version. */
 @Controller(catalogRoutes.products)

@@ -12,8 +12,7 @@ import {
 import { LogVersion } from '@toystore/domain/upgrade';
 import { ProblemError } from '@toystore/service';
 import { CatalogMetrics } from '../stock/catalog-metrics.js';
-import { openEpoch } from '../stock/open-epoch.js';
-import { toRetryableProblem } from '../stock/repeat-later.js';
+import { requireEpoch, toRetryableProblem } from '../stock/stock-problems.js';
 
 /**
  * Debits the stock for the order leader. Every method is safe to retry, and reports a rejection by throwing a
@@ -75,7 +74,7 @@ export class SalesService {
 
   /** @param failure the start of the error message if the write fails and should be retried */
   private async write<T>(failure: string, work: () => Promise<T>): Promise<T> {
-    openEpoch(this.epoch);
+    requireEpoch(this.epoch);
     try {
       return await work();
     } catch (error) {

@@ -2,8 +2,8 @@ import { type CanActivate, type ExecutionContext, Injectable } from '@nestjs/com
 import { LeaderError } from '@quorumkit/leader';
 import { catalogRoutes } from '@toystore/contracts';
 import { CatalogLeadership } from '@toystore/domain/catalog';
-import { ProblemError } from '@toystore/service';
 import type { FastifyRequest } from 'fastify';
+import { notLeader } from './stock-problems.js';
 
 /**
  * The routes that serve stock or renew leases. For these, a quorum must confirm that this catalog is still the leader.
@@ -42,13 +42,4 @@ export class LeaderGuard implements CanActivate {
       throw notLeader(this.leadership.notLeader());
     return true;
   }
-}
-
-/** Builds the 421 error that directs the caller to the leading catalog. */
-export function notLeader(cause: Error): ProblemError {
-  const { leader, term } = cause as { readonly leader?: { readonly id: string; readonly url: string }; term?: number };
-  return new ProblemError('not-leader', cause.message, {
-    extensions: { leader: leader?.id ?? null, leaderUrl: leader?.url ?? null, ...(term !== undefined && { term }) },
-    cause,
-  });
 }

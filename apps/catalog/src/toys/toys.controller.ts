@@ -10,11 +10,9 @@ import {
 import { ProblemError } from '@toystore/service';
 import { comparedWithStore, optionsInQuery, type ParsedList, problemLines, withWarnings } from '@toystore/toy-list';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
-import { notLeader } from '../stock/leader.guard.js';
-import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
-import { toRetryableProblem } from '../stock/repeat-later.js';
+import { notLeader, requireEpoch, toRetryableProblem } from '../stock/stock-problems.js';
 import { ToyListParser } from './toy-list-parser.js';
 
 /** `/toys` exports the products as a toy list, and imports new toys and prices from one. */
@@ -34,7 +32,7 @@ export class ToysController {
   @Get()
   @Header('content-type', 'text/csv; charset=utf-8')
   export(): Promise<string> {
-    openEpoch(this.epoch);
+    requireEpoch(this.epoch);
     return catalogCsv(this.machine.ledger.list());
   }
 
@@ -45,7 +43,7 @@ export class ToysController {
   @Post(['', 'imports'])
   @HttpCode(200)
   async import(@Body() list: unknown, @Query() query: Record<string, unknown>): Promise<ToyImportReport> {
-    openEpoch(this.epoch);
+    requireEpoch(this.epoch);
     const { toys, fields, reading } = await this.toysIn(list, query);
     const blocker = await this.importToys.upgradeBlockerFor(toys);
     if (blocker !== undefined)
