@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { ProblemError } from '@toystore/service';
 import { type ParsedList, parseToys } from '@toystore/toy-list';
 
-type ParseOptions = Parameters<typeof parseToys>[1];
+export type ParseOptions = NonNullable<Parameters<typeof parseToys>[1]>;
 
 /** This relative path is valid from `src`, from `dist` and in the bundle, which preserves `import.meta`. */
 const workerUrl = new URL('../../dist/toys/toy-list-worker.js', import.meta.url);
