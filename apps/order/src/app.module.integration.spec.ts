@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { optionalFields } from '@toystore/contracts';
+import { computedFields, optionalFields } from '@toystore/contracts';
 import { CatalogReachability, Leadership } from '@toystore/domain/order';
 import { FakeCatalog, until } from '@toystore/domain/testing';
 import { OrderApp } from './testing/order-app.js';
@@ -15,6 +15,13 @@ async function start(catalog = new FakeCatalog({ tux: 10, fox: 1 }), admission =
 }
 
 const problem = (code: string) => expect.objectContaining({ type: `urn:toystore:problem:${code}` });
+
+/** Expects exactly these fields and a time. It ignores the other computed fields, to which a fork may add. */
+function expectFields(body: unknown, fields: object): void {
+  const otherComputed: readonly string[] = computedFields.filter((field) => field !== 'time');
+  const received = Object.entries(body as object).filter(([field]) => !otherComputed.includes(field));
+  expect(Object.fromEntries(received)).toEqual({ ...fields, time: expect.any(String) });
+}
 
 describe('POST /orders', () => {
   it('responds with the order number, starting at 0', async () => {
@@ -177,7 +184,8 @@ describe('POST /orders', () => {
     release();
 
     expect(second).toMatchObject({ status: 429 });
-    expect([(await taken).body, (await joined).body]).toEqual([{ order_number: 0 }, { order_number: 0 }]);
+    expectFields((await taken).body, { order_number: 0 });
+    expectFields((await joined).body, { order_number: 0 });
   });
 });
 
@@ -204,7 +212,10 @@ describe('GET /orders', () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 });
 
-    expect(await order.get('/orders/0')).toEqual({ status: 200, body: { number: 0, name: 'tux', quantity: 2 } });
+    const found = await order.get('/orders/0');
+
+    expect(found.status).toBe(200);
+    expectFields(found.body, { number: 0, name: 'tux', quantity: 2 });
     expect(await order.get('/orders/1')).toMatchObject({ status: 404, body: problem('order-not-found') });
   });
 
@@ -217,17 +228,21 @@ describe('GET /orders', () => {
     },
   );
 
-  it('returns an order’s 200-character note, but omits it for a caller whose release does not support notes', async () => {
-    await start();
-    const note = '🎁'.repeat(200);
-    await order.place({ name: 'tux', quantity: 2, note });
-    const plain = { number: 0, name: 'tux', quantity: 2 };
+  it.each<Record<string, string>>([{}, { 'log-version': '2' }, { 'log-version': '100' }])(
+    'returns an order’s 200-character note and its time, whatever the caller’s release (headers: %j)',
+    async (headers) => {
+      await start();
+      const content = { name: 'tux', quantity: 2, note: '🎁'.repeat(200) };
 
-    expect((await order.get('/orders/0', { 'log-version': '3' })).body).toEqual({ ...plain, note });
-    expect((await order.get('/orders', { 'log-version': '3' })).body['orders']).toEqual([{ ...plain, note }]);
-    expect((await order.get('/orders/0')).body).toEqual(plain);
-    expect((await order.get('/orders')).body['orders']).toEqual([plain]);
-  });
+      const placed = await order.place(content, headers);
+      const found = await order.get('/orders/0', headers);
+      const page = await order.get('/orders', headers);
+
+      expectFields(placed.body, { order_number: 0 });
+      expectFields(found.body, { number: 0, ...content });
+      expect(page.body['orders']).toEqual([found.body]);
+    },
+  );
 
   it('pages through the committed orders', async () => {
     await start();

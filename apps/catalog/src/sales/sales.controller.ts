@@ -1,9 +1,8 @@
-import { Body, Controller, Headers, HttpCode, Post, Res } from '@nestjs/common';
+import { Body, Controller, HttpCode, Post, Res } from '@nestjs/common';
 import { formatMinimumVersion } from '@quorumkit/cache';
 import {
   catalogRoutes,
   headerNames,
-  internalSaleViews,
   LogVersionRequest,
   type SaleResults,
   SalesBatch,
@@ -23,26 +22,18 @@ export class SalesController {
 
   @Post(catalogRoutes.sessions)
   @HttpCode(200)
-  async open(
-    @Body() { term }: SessionRequest,
-    @Headers(headerNames.logVersion) rawVersion: string | undefined,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<SessionView> {
+  async open(@Body() { term }: SessionRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<SessionView> {
     const { till, first, open, version } = await this.sales.openSession(term);
     void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
-    return { till, first, open: internalSaleViews(open, rawVersion) };
+    return { till, first, open: [...open] };
   }
 
   @Post(catalogRoutes.sales)
   @HttpCode(200)
-  async sell(
-    @Body() batch: SalesBatch,
-    @Headers(headerNames.logVersion) rawVersion: string | undefined,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<SaleResults> {
+  async sell(@Body() batch: SalesBatch, @Res({ passthrough: true }) reply: FastifyReply): Promise<SaleResults> {
     const { results, version } = await this.sales.sell(batch);
     void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
-    return { results: internalSaleViews(results, rawVersion) };
+    return { results: [...results] };
   }
 
   /** Raises the log format version. The order leader calls this before it first uses a field that old releases lack. */

@@ -1,10 +1,9 @@
 import { Body, Controller, Get, Headers, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import {
+  computedOf,
   describeKeyProblem,
   headerNames,
   InternalOrderBody,
-  internalOrderView,
-  internalPlacedView,
   type OrderPlacedView,
   orderRoutes,
   OrdersPage,
@@ -33,7 +32,6 @@ export class OrdersController {
     @Body() order: InternalOrderBody,
     @Headers(headerNames.idempotencyKey) rawKey: string | undefined,
     @Headers(headerNames.deadlineMs) rawDeadline: string | undefined,
-    @Headers(headerNames.logVersion) rawVersion: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OrderPlacedView> {
     const key = parseIdempotencyKey(rawKey);
@@ -44,33 +42,27 @@ export class OrdersController {
       throw new ProblemError('bad-request', 'The Deadline-Ms header must be a whole number of milliseconds.');
     const placed = await this.orders.place({ key, ...order }, deadlineMs);
     void reply.headers(writePlacedHeaders(placed));
-    return internalPlacedView(placed, rawVersion);
+    return { order_number: placed.orderNumber, ...computedOf(placed) };
   }
 
   @Get()
-  page(
-    @Query('after') rawAfter: unknown,
-    @Query('limit') rawLimit: unknown,
-    @Headers(headerNames.logVersion) rawVersion: string | undefined,
-  ): OrdersPage {
+  page(@Query('after') rawAfter: unknown, @Query('limit') rawLimit: unknown): OrdersPage {
     const after = rawAfter === undefined || rawAfter === '-1' ? -1 : parseOrderNumber(rawAfter);
     const limit = rawLimit === undefined ? ordersPerPageMax : parseOrderNumber(rawLimit);
     if (after === undefined) throw badQuery('after', 'an order number, or -1 for all');
     if (limit === undefined || limit < 1) throw badQuery('limit', `a whole number from 1 to ${ordersPerPageMax}`);
-    const page = this.orders.page(after, limit);
-    return { ...page, orders: page.orders.map((order) => internalOrderView(order, rawVersion)) };
+    return this.orders.page(after, limit);
   }
 
   @Get(':number')
   async find(
     @Param('number') rawNumber: string,
     @Headers(headerNames.deadlineMs) rawDeadline: string | undefined,
-    @Headers(headerNames.logVersion) rawVersion: string | undefined,
   ): Promise<OrderView> {
     const number = parseOrderNumber(rawNumber);
     if (number === undefined)
       throw new ProblemError('bad-request', 'An order number is written in plain decimal digits, such as 0 or 17.');
-    return internalOrderView(await this.orders.find(number, parseDeadlineMs(rawDeadline)), rawVersion);
+    return this.orders.find(number, parseDeadlineMs(rawDeadline));
   }
 }
 
