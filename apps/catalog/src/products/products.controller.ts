@@ -1,35 +1,27 @@
 import { Controller, Get, Param, Query } from '@nestjs/common';
-import {
-  catalogRoutes,
-  parsePage,
-  parseProductName,
-  type StockList,
-  type StockView,
-  unreachable,
-} from '@toystore/contracts';
+import { catalogRoutes, parseProductName, type StockList, type StockView, unreachable } from '@toystore/contracts';
 import { ReadStock } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
 import { catalogStarting } from '../stock/stock-problems.js';
+import { ParsePagePipe } from './parse-page.pipe.js';
 
 /** Serves the products and their stock. Each response includes the catalog's data version. */
 @Controller(catalogRoutes.products)
 export class ProductsController {
   constructor(private readonly stock: ReadStock) {}
 
+  /** Without a page, the response lists all products. */
   @Get()
-  list(@Query('page') rawPage: unknown): StockList {
-    const isWhole = rawPage === undefined;
-    const page = parsePage(rawPage);
-    if (!isWhole && page === undefined)
-      throw new ProblemError('bad-request', 'The page must be a whole number of at least 1.');
+  list(@Query('page', ParsePagePipe) page: number | undefined): StockList {
     const read = this.stock.list(page);
     if (read.kind === 'starting') throw catalogStarting();
     const { products, total, epoch, sequence } = read;
     // Only a paged response includes `total`. Clients of releases without paging would reject that unknown field, and
     // they never request a page.
-    return { products: products.map((product) => ({ ...product })), ...(!isWhole && { total }), epoch, sequence };
+    return { products: [...products], ...(page !== undefined && { total }), epoch, sequence };
   }
 
+  /** No pipe validates the name, because the 404 for an invalid one must include the version too. */
   @Get(':name')
   product(@Param('name') rawName: string): StockView {
     const read = this.stock.product(parseProductName(rawName));
