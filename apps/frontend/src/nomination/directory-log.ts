@@ -9,7 +9,7 @@ export function logDirectoryEvents(logger: JsonLogger, prefix = 'election'): (ev
   let isLeaderDoubted = false;
   return (event) => {
     if (event.kind === 'memberFailed' && event.what === 'latency') {
-      // This event is advice about a slow network, and `why` is its complete message.
+      // The member is only slow, so the log does not call it failed. `why` names the member.
       logger.write('info', `${prefix}: ${event.why}`);
       return;
     }
