@@ -1,5 +1,6 @@
 import { FlagProperty, IntegerProperty, ListProperty, MessageProperty, OneOfProperty } from '../validation/property.js';
 
+import { type FieldList, fieldLists } from './field-list.js';
 import { acceptsCosts } from './log-version.js';
 import { contentOf, OrderContent } from './order-content.js';
 import { CostProperty } from './order-cost.js';
@@ -42,17 +43,6 @@ export function computedOf(
   const found: Partial<Record<ComputedField, unknown>> = {};
   for (const field of fields) if (order[field] !== undefined) found[field] = order[field];
   return found as Pick<OrderView, ComputedField>;
-}
-
-/** Each list of different fields, in any order, with commas between them. */
-type FieldList<Field extends string, All extends string = Field> = Field extends unknown
-  ? Field | `${Field},${FieldList<Exclude<All, Field>>}`
-  : never;
-
-function fieldLists(fields: readonly string[]): string[] {
-  const startingWith = (first: string): string[] =>
-    fieldLists(fields.filter((field) => field !== first)).map((rest) => `${first},${rest}`);
-  return [...fields, ...fields.flatMap(startingWith)];
 }
 
 /** The query of `POST /orders` and `GET /orders/:number` on the public port. */
