@@ -1,24 +1,6 @@
 import type { ProductDetails, RepricedToy } from '@toystore/contracts';
 import type { ProductFigures } from './product-stock.js';
-import type { InitialProduct } from './stock-command.js';
-
-interface UpdatedToy {
-  readonly name: string;
-  /** All optional fields of the product after the import. */
-  readonly details: ProductDetails;
-}
-
-/** The changes that importing a toy list would make to the existing products. */
-export interface ImportPlan {
-  readonly added: readonly InitialProduct[];
-  readonly repriced: readonly RepricedToy[];
-  /** The existing products whose optional fields change. Absent if there are none. */
-  readonly updated?: readonly UpdatedToy[];
-  /** The number of existing products that are in the list with their current values. */
-  readonly unchanged: number;
-  /** The number of existing products that are not in the list. They remain in the catalog. */
-  readonly unlisted: number;
-}
+import type { ImportPlan, InitialProduct, UpdatedToy } from './stock-command.js';
 
 /**
  * Compares a toy list with the existing products. New products are added with their listed quantity, and existing

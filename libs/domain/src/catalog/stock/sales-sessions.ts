@@ -1,4 +1,5 @@
 import { type SaleResult, withoutCost } from '@toystore/contracts';
+import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
 import type { OpenSale, RecordedOutcome } from './stock-command.js';
 
 /** The snapshot form of `SalesSessions`. `till` numbers the order leader's current session with the catalog. */
@@ -79,7 +80,8 @@ export class SalesSessions {
 
   contents(): SessionContents | undefined {
     if (!this.wasOpened) return undefined;
-    return { till: this.session, recordedThrough: this.recordedThrough, open: this.sales.map(withoutCost) };
+    const contents = { till: this.session, recordedThrough: this.recordedThrough, open: this.sales.map(withoutCost) };
+    return contents satisfies WithEveryField<SessionContents, typeof contents>;
   }
 
   /** Returns the costs of the sales that the order log may still lack. `contents` omits these costs. */
@@ -88,9 +90,10 @@ export class SalesSessions {
   }
 
   restore(
-    { till, recordedThrough, open }: SessionContents = { till: 0, recordedThrough: 0, open: [] },
+    { till, recordedThrough, open, ...unread }: SessionContents = { till: 0, recordedThrough: 0, open: [] },
     costs: OpenCosts = [],
   ): void {
+    noFieldLeft(unread);
     this.session = till;
     this.recordedThrough = recordedThrough;
     this.sales = open.map((sale, offset) => {

@@ -1,6 +1,5 @@
-import type { KeyedOrder, ProductDetails, SaleResult, StockItem } from '@toystore/contracts';
+import type { KeyedOrder, ProductDetails, RepricedToy, SaleResult, StockItem } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
-import type { ImportPlan } from './plan-import.js';
 
 /**
  * The commands of the catalog's log. Later releases read the same entries, so kinds and fields may be added, but never
@@ -92,6 +91,24 @@ export interface ImportCommand {
   readonly productsMax: number;
   /** The optional fields for which the list has a column. Existing products keep their other fields. */
   readonly fields?: readonly (keyof ProductDetails)[] | undefined;
+}
+
+export interface UpdatedToy {
+  readonly name: string;
+  /** All optional fields of the product after the import. */
+  readonly details: ProductDetails;
+}
+
+/** The changes that importing a toy list would make to the existing products. */
+export interface ImportPlan {
+  readonly added: readonly InitialProduct[];
+  readonly repriced: readonly RepricedToy[];
+  /** The existing products whose optional fields change. Absent if there are none. */
+  readonly updated?: readonly UpdatedToy[];
+  /** The number of existing products that are in the list with their current values. */
+  readonly unchanged: number;
+  /** The number of existing products that are not in the list. They remain in the catalog. */
+  readonly unlisted: number;
 }
 
 /** An operator's manual change to one product. If a `set` omits the quantity or the price, that value is unchanged. */

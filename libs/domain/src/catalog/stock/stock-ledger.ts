@@ -6,9 +6,10 @@ import {
   type SaleResult,
   unreachable,
 } from '@toystore/contracts';
+import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
 import { planImport } from './plan-import.js';
 import { SimilarNames } from './similar-names.js';
-import { DebitMemory, type DebitRecord } from './legacy/debit-memory.js';
+import { DebitMemory } from './legacy/debit-memory.js';
 import { invariant } from './invariant.js';
 import {
   adjust,
@@ -37,36 +38,20 @@ import type {
   StockEntry,
   StockResult,
 } from './stock-command.js';
-import { type OpenCosts, SalesSessions, type SessionContents } from './sales-sessions.js';
+import { SalesSessions } from './sales-sessions.js';
+import { isStockSnapshot, type StockSnapshot } from './stock-snapshot.js';
 
-export interface StockSnapshot {
-  /**
-   * The snapshot format. Version 2 adds the sales that may not be in the order log yet (`SalesSessions`). Version 3
-   * adds operators' manual corrections, and is written only after the first correction.
-   */
-  readonly version: 1 | 2 | 3;
-  readonly sequence: number;
-  readonly loaded: boolean;
-  readonly term: number;
-  readonly settledThrough: number;
-  readonly soldDebits: number;
-  readonly soldDigest: string;
-  readonly products: readonly ProductFigures[];
-  readonly debits: readonly DebitRecord[];
-  /** The longest lease duration that a cache may have been granted. Absent until one is recorded in the log. */
-  readonly longestLeaseMs?: number;
-  readonly till?: SessionContents;
-  /** The costs of the sales that may not be in the order log yet. Earlier releases ignore this field. */
-  readonly openCosts?: OpenCosts;
-  /** The stock counters of removed products. Present if and only if `version` is 3. */
-  readonly removed?: readonly ProductFigures[];
-  readonly hasDeliveries?: true;
-}
-
-/** The catalog's state: the stock of every product, and its recent sales. The state depends only on the log. */
+/**
+ * The catalog's state: the stock of every product, and its recent sales. The state depends only on the log.
+ *
+ * An order takes stock in one of two ways, which both end in `sellOne`:
+ *
+ * - The order leader opens a sales session, which the log calls a `till`, and sends numbered `sales` in it.
+ * - The first release sent a `debit` for an order that it had already logged. `legacy` executes each debit once.
+ */
 export class StockLedger {
   /** Applies the entries with which the first release deducted stock. */
-  readonly legacy: DebitMemory = new DebitMemory((order, digestId) => this.execute(order, digestId));
+  readonly legacy: DebitMemory = new DebitMemory((order, digestId) => this.sellOne(order, digestId));
   /** A `Map` preserves the order of the stock file, which is the order in which the catalog lists products. */
   private readonly products = new Map<string, ProductFigures>();
   /** The stock counters of removed products, kept because their orders still exist. Disjoint from `products`. */
@@ -93,7 +78,7 @@ export class StockLedger {
       case 'till':
         return this.openSession(command);
       case 'sales':
-        return this.sell(command);
+        return this.sellBatch(command);
       case 'restock':
         return { kind: 'restocked', names: this.restock(command) };
       case 'lease':
@@ -144,6 +129,7 @@ export class StockLedger {
     return this.highestTerm;
   }
 
+  /** The number of orders that were sold, by debits or in sales sessions. */
   get soldDebits(): number {
     return this.soldCount;
   }
@@ -194,7 +180,7 @@ export class StockLedger {
 
   snapshot(): StockSnapshot {
     const till = this.sessions.contents();
-    return {
+    const snapshot = {
       version: this.hasCorrections ? 3 : till === undefined ? 1 : 2,
       sequence: this.lastIndex,
       loaded: this.loaded,
@@ -207,8 +193,9 @@ export class StockLedger {
       ...(this.longestLease !== undefined && { longestLeaseMs: this.longestLease }),
       ...(till && { till, openCosts: this.sessions.openCosts() }),
       ...(this.hasCorrections && { removed: this.listRemoved() }),
-      ...(this.hasDeliveries && { hasDeliveries: true }),
-    };
+      ...(this.hasDeliveries && { hasDeliveries: true as const }),
+    } as const;
+    return snapshot satisfies WithEveryField<StockSnapshot, typeof snapshot>;
   }
 
   restore(stored: unknown): void {
@@ -216,22 +203,40 @@ export class StockLedger {
       isStockSnapshot(stored),
       'a snapshot of the stock must have version 1, 2 or 3; this one was written by other software',
     );
-    rejectUnknownFields(stored.products);
-    this.lastIndex = stored.sequence;
-    this.loaded = stored.loaded;
-    this.highestTerm = stored.term;
-    this.soldCount = stored.soldDebits;
-    this.digest = stored.soldDigest;
-    this.longestLease = stored.longestLeaseMs;
+    const {
+      version,
+      sequence,
+      loaded,
+      term,
+      settledThrough,
+      soldDebits,
+      soldDigest,
+      products,
+      debits,
+      longestLeaseMs,
+      till,
+      openCosts,
+      removed = [],
+      hasDeliveries = false,
+      ...unread
+    } = stored;
+    noFieldLeft(unread);
+    rejectUnknownFields(products);
+    this.lastIndex = sequence;
+    this.loaded = loaded;
+    this.highestTerm = term;
+    this.soldCount = soldDebits;
+    this.digest = soldDigest;
+    this.longestLease = longestLeaseMs;
     this.products.clear();
     this.similarNames.clear();
-    for (const product of stored.products) this.add(checked(product));
-    this.hasCorrections = stored.version === 3;
-    this.hasDeliveries = stored.hasDeliveries === true;
+    for (const product of products) this.add(checked(product));
+    this.hasCorrections = version === 3;
+    this.hasDeliveries = hasDeliveries;
     this.removed.clear();
-    for (const product of stored.removed ?? []) this.removed.set(product.name, checked(product));
-    this.legacy.restore(stored.settledThrough, stored.debits);
-    this.sessions.restore(stored.till, stored.openCosts);
+    for (const product of removed) this.removed.set(product.name, checked(product));
+    this.legacy.restore(settledThrough, debits);
+    this.sessions.restore(till, openCosts);
   }
 
   private load(products: readonly InitialProduct[]): boolean {
@@ -307,7 +312,8 @@ export class StockLedger {
     return { kind: 'till', ...this.sessions.open(this.lastIndex) };
   }
 
-  private sell({ term, till, first, recordedThrough, orders }: SalesCommand): StockResult {
+  /** A sale that the leader sends again gets its stored result, and takes no further stock. */
+  private sellBatch({ term, till, first, recordedThrough, orders }: SalesCommand): StockResult {
     if (term < this.highestTerm) return { kind: 'fenced', term: this.highestTerm };
     if (!this.sessions.takes({ till, first })) return { kind: 'closed' };
     this.sessions.forgetThrough(recordedThrough);
@@ -315,14 +321,15 @@ export class StockLedger {
       const number = first + offset;
       const known = this.sessions.resultOf(number);
       if (known !== undefined) return known;
-      const result = this.execute(order, digestIdOfSale(number));
+      const result = this.sellOne(order, digestIdOfSale(number));
       this.sessions.record({ ...order, ...result });
       return result;
     });
     return { kind: 'sold', outcomes: results.map(({ outcome }) => outcome), results };
   }
 
-  private execute({ name, quantity }: Pick<OrderContent, 'name' | 'quantity'>, digestId: number): SaleResult {
+  /** @param digestId - The id under which the sale enters `soldDigest`. */
+  private sellOne({ name, quantity }: Pick<OrderContent, 'name' | 'quantity'>, digestId: number): SaleResult {
     const product = this.products.get(name);
     if (product === undefined) return { outcome: 'unknown_product' };
     const rest = sell(product, quantity, this.lastIndex);
@@ -344,14 +351,4 @@ export class StockLedger {
     }
     return restocked;
   }
-}
-
-/** The log store verifies the checksums of snapshots, so it is sufficient to check the version. */
-function isStockSnapshot(stored: unknown): stored is StockSnapshot {
-  return (
-    typeof stored === 'object' &&
-    stored !== null &&
-    'version' in stored &&
-    (stored.version === 1 || stored.version === 2 || stored.version === 3)
-  );
 }

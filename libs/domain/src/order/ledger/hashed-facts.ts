@@ -1,5 +1,5 @@
 import { optionalContentOf, type OrderContent } from '@toystore/contracts';
-import type { FinishedKey } from './key-memory.js';
+import type { FinishedKey } from './settlement.js';
 import type { Settlement } from './order-command.js';
 import type { PlacedOrder } from './placed-orders.js';
 import { hash64 } from './state-hash.js';

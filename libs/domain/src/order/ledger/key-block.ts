@@ -1,7 +1,6 @@
 import { invariant } from './invariant.js';
-import type { FinishedKey } from './key-memory.js';
-import type { RejectionReason, Settlement } from './order-command.js';
 import { packedBytesMax, PackedFields } from './packed-fields.js';
+import type { FinishedKey, RejectionReason, Settlement } from './settlement.js';
 
 /** The first 8 bytes of a block hold the base time, to which the times of its records are relative. */
 const firstOffset = 8;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { type FinishedKey, KeyMemory } from './key-memory.js';
+import { KeyMemory } from './key-memory.js';
+import type { FinishedKey } from './settlement.js';
 import type { Settlement } from './order-command.js';
 
 const retentionMs = 1_000;

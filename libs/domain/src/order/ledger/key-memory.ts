@@ -1,15 +1,7 @@
+import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
 import { KeyBlock, soughtKey } from './key-block.js';
-import type { Settlement } from './order-command.js';
+import type { FinishedKey } from './settlement.js';
 import type { BlockBytes } from './stored-block.js';
-
-/** The record that is stored for an idempotency key once its order has an outcome. */
-export interface FinishedKey {
-  readonly key: string;
-  readonly fingerprint: string;
-  readonly settlement: Settlement;
-  /** The timestamp of the log entry that recorded the order's outcome, in ms. */
-  readonly finishedAt: number;
-}
 
 /** The complete state of a `KeyMemory`, for snapshots. */
 export interface KeyContents<Block> {
@@ -96,14 +88,20 @@ export class KeyMemory {
   contents(): KeyContents<BlockBytes> {
     const { count, oldest, blocks } = this;
     const last = blocks.at(-1);
-    return { count, oldest, blocks: blocks.map((block) => ({ bytes: block.written(), isFinal: block !== last })) };
+    const contents = {
+      count,
+      oldest,
+      blocks: blocks.map((block) => ({ bytes: block.written(), isFinal: block !== last })),
+    };
+    return contents satisfies WithEveryField<KeyContents<BlockBytes>, typeof contents>;
   }
 
   clear(): void {
     this.replaceBy({ count: 0, oldest: KeyBlock.start, blocks: [] });
   }
 
-  replaceBy({ count, oldest, blocks }: KeyContents<Buffer>): void {
+  replaceBy({ count, oldest, blocks, ...unread }: KeyContents<Buffer>): void {
+    noFieldLeft(unread);
     this.blocks = blocks.map((bytes) => KeyBlock.from(bytes));
     this.oldest = oldest;
     this.oldestFinishedAt = this.finishTimeOfOldest();

@@ -1,6 +1,9 @@
 import type { KeyedOrder } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
 import type { IntentCommand, IntentResult, OutcomesCommand } from './legacy/intent-commands.js';
+import type { DebitOutcome, Settlement } from './settlement.js';
+
+export type { DebitOutcome, RejectionReason, Settlement } from './settlement.js';
 
 /**
  * The commands of the replicated order log. Later releases read the same entries, so fields may be added but never
@@ -29,19 +32,6 @@ export interface RecordedSale extends KeyedOrder {
   /** Price × quantity at the time of sale. Earlier releases ignore this field, so it needs no new log format. */
   readonly costCents?: number;
 }
-
-export type RejectionReason = 'insufficient_stock' | 'unknown_product';
-
-export type DebitOutcome = 'sold' | RejectionReason;
-
-/** The final outcome of an order. Only the first outcome that is applied for an order counts. */
-export type Settlement =
-  | {
-      readonly kind: 'placed';
-      readonly number: number;
-      /** The catalog's version after the sale. */ readonly version?: string | undefined;
-    }
-  | { readonly kind: 'refused'; readonly reason: RejectionReason };
 
 /** The result of applying a command, which is returned to the replica that proposed it. */
 export type OrderCommandResult = { readonly kind: 'settled'; readonly count: number } | IntentResult;

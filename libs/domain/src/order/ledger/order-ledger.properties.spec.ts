@@ -11,24 +11,6 @@ import { OrderLedger } from './order-ledger.js';
  */
 const results: readonly DebitOutcome[] = ['sold', 'insufficient_stock', 'unknown_product'];
 
-const step = fc.oneof(
-  fc.record({ kind: fc.constant('intent' as const), key: fc.nat(6), quantity: fc.integer({ min: 1, max: 2 }) }),
-  fc.record({
-    kind: fc.constant('outcomes' as const),
-    outcomes: fc.array(fc.record({ intent: fc.integer({ min: 1, max: 40 }), result: fc.constantFrom(...results) }), {
-      maxLength: 4,
-    }),
-  }),
-);
-
-type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
-
-function commandOf(each: Step): OrderCommand {
-  if (each.kind === 'outcomes') return each;
-  const { key, quantity } = each;
-  return { kind: 'intent', key: `k${key}`, fingerprint: `f${quantity}`, name: 'tux', quantity };
-}
-
 const sale = fc.record(
   {
     name: fc.constantFrom('tux', 'fox'),
@@ -40,19 +22,40 @@ const sale = fc.record(
   { requiredKeys: ['name', 'quantity', 'outcome'] },
 );
 
-/** An entry with new sales, which also repeats some of the sales before them, as a new leader's may. */
-const salesStep = fc.record({
-  kind: fc.constant('sales' as const),
-  sales: fc.array(sale, { maxLength: 4 }),
-  repeated: fc.nat(3),
-  recordedAt: fc.option(fc.nat(180_000), { nil: undefined }),
-});
+/** A generator for each kind of command. `logOf` completes what depends on the earlier entries. */
+const steps = {
+  // An entry with new sales, which also repeats some of the sales before them, as a new leader's may.
+  sales: fc.record({
+    kind: fc.constant('sales' as const),
+    sales: fc.array(sale, { maxLength: 4 }),
+    repeated: fc.nat(3),
+    recordedAt: fc.option(fc.nat(180_000), { nil: undefined }),
+  }),
+  version: fc.record({ kind: fc.constant('version' as const), version: fc.integer({ min: 2, max: 5 }) }),
+  intent: fc.tuple(fc.nat(6), fc.integer({ min: 1, max: 2 })).map(([key, quantity]) => ({
+    kind: 'intent' as const,
+    key: `k${key}`,
+    fingerprint: `f${quantity}`,
+    name: 'tux',
+    quantity,
+  })),
+  outcomes: fc.record({
+    kind: fc.constant('outcomes' as const),
+    outcomes: fc.array(fc.record({ intent: fc.integer({ min: 1, max: 40 }), result: fc.constantFrom(...results) }), {
+      maxLength: 4,
+    }),
+  }),
+} satisfies Record<OrderCommand['kind'], unknown>;
 
-function logOf(...kinds: fc.Arbitrary<Step | (typeof salesStep extends fc.Arbitrary<infer T> ? T : never)>[]) {
-  return fc.array(fc.oneof(...kinds), { maxLength: 40 }).map((steps) => {
+type Step = {
+  [Kind in keyof typeof steps]: (typeof steps)[Kind] extends fc.Arbitrary<infer T> ? T : never;
+}[keyof typeof steps];
+
+function logOf(...kinds: fc.Arbitrary<Step>[]) {
+  return fc.array(fc.oneof(...kinds), { maxLength: 40 }).map((generated) => {
     const made: RecordedSale[] = [];
-    return steps.map((each): OrderCommand => {
-      if (each.kind !== 'sales') return commandOf(each);
+    return generated.map((each): OrderCommand => {
+      if (each.kind !== 'sales') return each;
       const offset = Math.max(0, made.length - each.repeated);
       for (const { priceCents, ...rest } of each.sales) {
         const cost = priceCents !== undefined && { costCents: priceCents * rest.quantity };
@@ -69,7 +72,11 @@ function logOf(...kinds: fc.Arbitrary<Step | (typeof salesStep extends fc.Arbitr
   });
 }
 
-const log = fc.oneof(logOf(salesStep), logOf(step), logOf(salesStep, step));
+const log = fc.oneof(logOf(steps.sales), logOf(steps.intent, steps.outcomes), logOf(...Object.values(steps)));
+
+/** The ledger's own fields, including any that its snapshot omits. Its parts are compared through the snapshot. */
+const fieldsOf = (ledger: OrderLedger) =>
+  Object.entries(ledger).filter(([name]) => !['legacy', 'orders', 'keys'].includes(name));
 
 /** An empty entry that is logged before the first sale. It switches the ledger to the current snapshot format. */
 const openSession: OrderCommand = { kind: 'sales', first: 1, sales: [] };
@@ -105,21 +112,23 @@ describe('OrderLedger with any sequence of commands', () => {
     );
   });
 
-  it('reaches the same state when it is restored from a snapshot at any point', () => {
+  it('reaches the same state when a snapshot from any point replaces any other state', () => {
     fc.assert(
-      fc.property(log, fc.nat(40), fc.boolean(), (generated, snapshotAt, hasSession) => {
+      fc.property(log, fc.nat(), fc.boolean(), log, (generated, position, hasSession, replaced) => {
         const commands = hasSession ? [openSession, ...generated] : generated;
+        const snapshotAt = position % (commands.length + 1);
         const whole = replay(commands);
 
         const before = replay(commands.slice(0, snapshotAt));
-        const after = new OrderLedger();
+        const after = replay(replaced);
         after.restore(JSON.parse(JSON.stringify(before.snapshot())));
-        replay(commands.slice(snapshotAt), after, Math.min(snapshotAt, commands.length) + 1);
+        replay(commands.slice(snapshotAt), after, snapshotAt + 1);
 
         expect(after.ordersFrom(0, Infinity)).toEqual(whole.ordersFrom(0, Infinity));
         expect(after.hash).toBe(whole.hash);
         expect(after.recomputeHash()).toBe(whole.hash);
         expect(after.snapshot()).toEqual(whole.snapshot());
+        expect(fieldsOf(after)).toEqual(fieldsOf(whole));
       }),
     );
   });
@@ -146,7 +155,7 @@ const minuteOf = (ms?: number) => (ms === undefined ? undefined : `1970-01-01T00
 describe('OrderLedger with duplicated log entries', () => {
   it('has one order for each sale that was sold, as the first entry with that sale describes it', () => {
     fc.assert(
-      fc.property(logOf(salesStep), (commands) => {
+      fc.property(logOf(steps.sales), (commands) => {
         const firstSeen = new Map<string, RecordedSale & { time: string | undefined }>();
         for (const command of commands)
           if (command.kind === 'sales')

@@ -1,8 +1,10 @@
 import type { SnapshotParts } from '@quorumkit/leader';
 import { addToSoldDigest, digestIdOfSale, emptySoldDigest, unreachable } from '@toystore/contracts';
+import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
 import { factOfKey, factOfOrder } from './hashed-facts.js';
 import { invariant } from './invariant.js';
 import { KeyMemory } from './key-memory.js';
+import { decodeFirstFormat, type FirstFormat, isFirstFormat } from './legacy/first-snapshot-format.js';
 import { LegacyOrders } from './legacy/legacy-orders.js';
 import type {
   Applied,
@@ -15,7 +17,7 @@ import type {
   Settlement,
   SettlementFacts,
 } from './order-command.js';
-import { decodeSnapshot, encodeSnapshot } from './order-snapshot.js';
+import { type CommonContents, decodeSnapshot, encodeSnapshot } from './order-snapshot.js';
 import { type PlacedOrder, PlacedOrders } from './placed-orders.js';
 import { StateHash } from './state-hash.js';
 
@@ -43,7 +45,7 @@ export class OrderLedger {
   readonly legacy: LegacyOrders;
   private readonly orders = new PlacedOrders();
   private readonly keys: KeyMemory;
-  private stateHash = new StateHash();
+  private readonly stateHash = new StateHash();
   private soldDigestValue = emptySoldDigest;
   private lastIndex = 0;
   private lastSale: number | undefined;
@@ -57,9 +59,8 @@ export class OrderLedger {
     this.legacy = new LegacyOrders({
       orders: this.orders,
       keys: this.keys,
-      stateHash: () => this.stateHash,
+      stateHash: this.stateHash,
       lastIndex: () => this.lastIndex,
-      recomputeHash: () => this.recomputeHash(),
       lookup: (key, fingerprint) => this.lookup(key, fingerprint),
       settle: (sale, digestId, facts) => this.settle(sale, digestId, facts),
     });
@@ -159,22 +160,19 @@ export class OrderLedger {
    * Without it, the snapshot contains all blocks inline.
    */
   snapshot(parts?: SnapshotParts): unknown {
-    const { lastIndex, soldDigest, hash, lastSale: salesThrough, orders, keys } = this;
-    const common = { lastIndex, soldDigest, hash, open: this.legacy.openIntents() };
+    const { lastSale: salesThrough, orders, keys } = this;
+    const common = this.commonContents();
     if (salesThrough === undefined) return this.legacy.snapshotInFirstFormat(common);
     return encodeSnapshot({ ...common, salesThrough, orders: orders.contents(), keys: keys.contents() }, parts);
   }
 
   restore(stored: unknown, parts?: SnapshotParts): void {
-    const state = decodeSnapshot(stored, parts);
-    this.legacy.restoreIntents(state.open);
-    this.lastIndex = state.lastIndex;
-    this.lastSale = state.salesThrough;
-    this.soldDigestValue = state.soldDigest;
-    this.stateHash = new StateHash(state.hash);
-    if ('finished' in state) return this.legacy.restoreFirstFormat(state);
-    this.orders.replaceBy(state.orders);
-    this.keys.replaceBy(state.keys);
+    if (isFirstFormat(stored)) return this.restoreFirstFormat(stored);
+    const { salesThrough, orders, keys, ...common } = decodeSnapshot(stored, parts);
+    this.restoreCommon(common);
+    this.lastSale = salesThrough;
+    this.orders.replaceBy(orders);
+    this.keys.replaceBy(keys);
   }
 
   /** Recomputes the hash from the entire state. If the result differs from `hash`, the ledger is corrupt. */
@@ -185,6 +183,29 @@ export class OrderLedger {
     for (const fact of this.legacy.hashedFacts()) hash.add(fact);
     for (const key of this.keys.values()) hash.add(factOfKey(key));
     return hash.hex;
+  }
+
+  private commonContents(): CommonContents {
+    const { lastIndex, soldDigest, hash } = this;
+    const contents = { lastIndex, soldDigest, hash, open: this.legacy.openIntents() };
+    return contents satisfies WithEveryField<CommonContents, typeof contents>;
+  }
+
+  private restoreCommon({ lastIndex, soldDigest, hash, open, ...unread }: CommonContents): void {
+    noFieldLeft(unread);
+    this.lastIndex = lastIndex;
+    this.soldDigestValue = soldDigest;
+    this.stateHash.replaceBy(hash);
+    this.legacy.restoreIntents(open);
+  }
+
+  private restoreFirstFormat(stored: FirstFormat): void {
+    const { salesThrough, orders, finished, ...common } = decodeFirstFormat(stored);
+    this.restoreCommon(common);
+    this.lastSale = salesThrough;
+    this.legacy.restoreOrdersAndKeys(orders, finished);
+    const hash = this.recomputeHash();
+    invariant(hash === stored.hash, `the restored state hashes to ${hash}, its snapshot says ${stored.hash}`);
   }
 
   /**
@@ -201,16 +222,17 @@ export class OrderLedger {
     return settled;
   }
 
+  /** Stores an order's outcome under its key, and places the order if it was sold. */
   private settle(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder {
     const { key, fingerprint } = sale;
-    const settlement = this.settlementOf(sale, digestId, facts);
+    const settlement = this.placeIfSold(sale, digestId, facts);
     const record = { key, fingerprint, settlement, finishedAt: facts.time };
     this.keys.remember(record);
     this.stateHash.add(factOfKey(record));
     return { digestId, key, fingerprint, settlement };
   }
 
-  private settlementOf(sale: RecordedSale, digestId: number, { version, recordedAt }: SettlementFacts): Settlement {
+  private placeIfSold(sale: RecordedSale, digestId: number, { version, recordedAt }: SettlementFacts): Settlement {
     const { outcome, name, quantity } = sale;
     switch (outcome) {
       case 'sold': {

@@ -1,5 +1,5 @@
 import type { SnapshotParts } from '@quorumkit/leader';
-import type { FirstFormat } from './legacy/first-snapshot-format.js';
+import type { WithEveryField } from '../../upgrade/snapshot-fields.js';
 import { invariant } from './invariant.js';
 import type { KeyContents } from './key-memory.js';
 import type { OpenIntent } from './legacy/open-intents.js';
@@ -17,6 +17,9 @@ export interface LedgerContents<Block> {
   readonly open: readonly OpenIntent[];
 }
 
+/** The fields that the first snapshot format stores in the same way as the current one. */
+export type CommonContents = Omit<LedgerContents<never>, 'salesThrough' | 'orders' | 'keys'>;
+
 type StoredLedger = LedgerContents<StoredBlock> & { readonly version: 3 };
 
 /** Encodes the order ledger as JSON. If `parts` is given, full data blocks go there instead of into the JSON. */
@@ -25,10 +28,9 @@ export function encodeSnapshot(contents: LedgerContents<BlockBytes>, parts?: Sna
   return stored;
 }
 
-/** Decodes a snapshot. A snapshot in the first format (version 1 or 2) is returned unchanged. */
-export function decodeSnapshot(snapshot: unknown, parts?: SnapshotParts): LedgerContents<Buffer> | FirstFormat {
+/** Decodes a snapshot in the current format. Versions 1 and 2 are for `decodeFirstFormat`. */
+export function decodeSnapshot(snapshot: unknown, parts?: SnapshotParts): LedgerContents<Buffer> {
   const { version } = snapshot as { readonly version?: unknown };
-  if (version === 1 || version === 2) return snapshot as FirstFormat;
   invariant(
     version === 3,
     `a snapshot of the order ledger must have version 1 to 3; version ${String(version)} was written by a later release`,
@@ -38,7 +40,7 @@ export function decodeSnapshot(snapshot: unknown, parts?: SnapshotParts): Ledger
 
 function withBlocks<From, To>(from: LedgerContents<From>, convert: (block: From) => To): LedgerContents<To> {
   const { orders, keys } = from;
-  return {
+  const contents = {
     lastIndex: from.lastIndex,
     soldDigest: from.soldDigest,
     hash: from.hash,
@@ -52,4 +54,5 @@ function withBlocks<From, To>(from: LedgerContents<From>, convert: (block: From)
     },
     keys: { ...keys, blocks: keys.blocks.map(convert) },
   };
+  return contents satisfies WithEveryField<LedgerContents<To>, typeof contents>;
 }

@@ -6,6 +6,7 @@ import {
   type OrderView,
   toDecimal,
 } from '@toystore/contracts';
+import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
 import { OptionalContents } from './optional-contents.js';
 import { OrderBlock, ordersPerBlock } from './order-block.js';
 import { OrderTimes } from './order-times.js';
@@ -110,7 +111,7 @@ export class PlacedOrders {
   }
 
   contents(): PlacedContents<BlockBytes> {
-    return {
+    const contents = {
       names: this.names,
       sold: this.sold,
       blocks: this.blocks.map((block) => block.written()),
@@ -118,13 +119,15 @@ export class PlacedOrders {
       ...(!this.prices.isEmpty && { prices: this.prices.stored() }),
       ...(!this.times.isEmpty && { times: this.times.written() }),
     };
+    return contents satisfies WithEveryField<PlacedContents<BlockBytes>, typeof contents>;
   }
 
   clear(): void {
     this.replaceBy({ names: [], sold: [], blocks: [] });
   }
 
-  replaceBy({ names, sold, blocks, optional, prices, times }: PlacedContents<Buffer>): void {
+  replaceBy({ names, sold, blocks, optional, prices, times, ...unread }: PlacedContents<Buffer>): void {
+    noFieldLeft(unread);
     this.times = new OrderTimes(times);
     this.prices = new UnitPrices(prices);
     this.optional = new OptionalContents(optional);

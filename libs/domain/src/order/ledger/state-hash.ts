@@ -4,10 +4,11 @@
  * between replicas, and does not protect against forgery.
  */
 export class StateHash {
-  private high: number;
-  private low: number;
+  private high = 0;
+  private low = 0;
 
-  constructor(hex = '0000000000000000') {
+  /** @param hex - The `hex` of another hash. */
+  replaceBy(hex: string): void {
     this.high = Number.parseInt(hex.slice(0, 8), 16);
     this.low = Number.parseInt(hex.slice(8, 16), 16);
   }

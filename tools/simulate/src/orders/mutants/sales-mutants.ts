@@ -75,8 +75,8 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
       [`${catalog}/sales/take-sales.js`, 'if (batch.term < term)', 'if (false)'],
       [
         `${catalog}/stock/stock-ledger.js`,
-        'sell({ term, till, first, recordedThrough, orders }) {\n        if (term < this.highestTerm)',
-        'sell({ term, till, first, recordedThrough, orders }) {\n        if (false)',
+        'sellBatch({ term, till, first, recordedThrough, orders }) {\n        if (term < this.highestTerm)',
+        'sellBatch({ term, till, first, recordedThrough, orders }) {\n        if (false)',
       ],
     ],
   },

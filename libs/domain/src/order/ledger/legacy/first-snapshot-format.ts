@@ -1,16 +1,12 @@
+import type { WithEveryField } from '../../../upgrade/snapshot-fields.js';
 import { invariant } from '../invariant.js';
-import type { FinishedKey } from '../key-memory.js';
-import type { OpenIntent } from './open-intents.js';
-import type { RejectionReason, Settlement } from '../order-command.js';
+import type { CommonContents } from '../order-snapshot.js';
 import type { PlacedOrder } from '../placed-orders.js';
+import type { FinishedKey, RejectionReason, Settlement } from '../settlement.js';
 
 /** The order ledger's state as plain objects, instead of the packed form in which the ledger stores it. */
-export interface PlainContents {
-  readonly lastIndex: number;
-  readonly soldDigest: string;
-  readonly hash: string;
+export interface PlainContents extends CommonContents {
   readonly orders: readonly PlacedOrder[];
-  readonly open: readonly OpenIntent[];
   readonly finished: readonly FinishedKey[];
   /** The catalog's sequence number of the last sale in the order log. Undefined until a `sales` entry is applied. */
   readonly salesThrough: number | undefined;
@@ -21,16 +17,12 @@ export interface PlainContents {
  * idempotency key in flat rows. The ledger writes this format until it applies the first `sales` entry, because until
  * then another member may still run an older release.
  */
-export interface FirstFormat {
+export interface FirstFormat extends CommonContents {
   /** Version 2 adds the last sale's number (`salesThrough`). This release reads version 2 but does not write it. */
   readonly version: 1 | 2;
-  readonly lastIndex: number;
-  readonly soldDigest: string;
-  readonly hash: string;
   readonly names: readonly string[];
   /** Two numbers per order, starting with order 0: the product's index in `names`, and the quantity. */
   readonly orders: readonly number[];
-  readonly open: readonly OpenIntent[];
   readonly finished: readonly StoredKey[];
   readonly salesThrough?: number;
 }
@@ -43,7 +35,12 @@ type StoredKey = readonly [
   version?: string,
 ];
 
-export function encodeFirstFormat(contents: PlainContents): FirstFormat {
+export function isFirstFormat(snapshot: unknown): snapshot is FirstFormat {
+  const { version } = snapshot as { readonly version?: unknown };
+  return version === 1 || version === 2;
+}
+
+export function encodeFirstFormat(contents: Omit<PlainContents, 'salesThrough'>): FirstFormat {
   const positions = new Map<string, number>();
   const orders: number[] = [];
   for (const { name, quantity } of contents.orders) {
@@ -51,15 +48,15 @@ export function encodeFirstFormat(contents: PlainContents): FirstFormat {
     positions.set(name, position);
     orders.push(position, quantity);
   }
-  const stored: FirstFormat = {
-    version: 1,
+  const stored = {
+    version: 1 as const,
     lastIndex: contents.lastIndex,
     soldDigest: contents.soldDigest,
     hash: contents.hash,
     names: [...positions.keys()],
     orders,
     open: contents.open,
-    finished: contents.finished.map(({ key, fingerprint, settlement, finishedAt }) => [
+    finished: contents.finished.map(({ key, fingerprint, settlement, finishedAt }): StoredKey => [
       key,
       fingerprint,
       settlement.kind === 'placed' ? settlement.number : settlement.reason,
@@ -69,7 +66,7 @@ export function encodeFirstFormat(contents: PlainContents): FirstFormat {
         : ([] as const)),
     ]),
   };
-  return stored;
+  return stored satisfies WithEveryField<Omit<FirstFormat, 'salesThrough'>, typeof stored>;
 }
 
 export function decodeFirstFormat(snapshot: FirstFormat): PlainContents {
@@ -80,7 +77,7 @@ export function decodeFirstFormat(snapshot: FirstFormat): PlainContents {
     invariant(name !== undefined && quantity !== undefined, `order ${offset / 2} of the snapshot is incomplete`);
     orders.push({ number: offset / 2, name, quantity });
   }
-  return {
+  const contents = {
     lastIndex: snapshot.lastIndex,
     soldDigest: snapshot.soldDigest,
     hash: snapshot.hash,
@@ -94,6 +91,7 @@ export function decodeFirstFormat(snapshot: FirstFormat): PlainContents {
     })),
     salesThrough: snapshot.salesThrough,
   };
+  return contents satisfies WithEveryField<PlainContents, typeof contents>;
 }
 
 function settlementOf(ended: number | RejectionReason, version: string | undefined): Settlement {

@@ -1,5 +1,5 @@
 import type { KeyedOrder } from '@toystore/contracts';
-import type { DebitOutcome, Settlement } from '../order-command.js';
+import type { DebitOutcome, Settlement } from '../settlement.js';
 
 /**
  * An order that was logged before the catalog was asked to deduct its stock. Only earlier releases write this command.

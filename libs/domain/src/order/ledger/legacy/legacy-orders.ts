@@ -1,21 +1,27 @@
 import { keyedOrderOf, unreachable } from '@toystore/contracts';
-import { invariant } from '../invariant.js';
 import type { KeyMemory } from '../key-memory.js';
 import type { Applied, KeyLookup, RecordedSale, SettledOrder, SettlementFacts } from '../order-command.js';
-import type { PlacedOrders } from '../placed-orders.js';
+import type { CommonContents } from '../order-snapshot.js';
+import type { PlacedOrder, PlacedOrders } from '../placed-orders.js';
+import type { FinishedKey } from '../settlement.js';
 import type { StateHash } from '../state-hash.js';
-import { decodeFirstFormat, encodeFirstFormat, type FirstFormat } from './first-snapshot-format.js';
+import { encodeFirstFormat, type FirstFormat } from './first-snapshot-format.js';
 import type { IntentCommand, IntentOutcome, IntentResult, OutcomesCommand } from './intent-commands.js';
 import { factOfIntent, type OpenIntent, OpenIntents } from './open-intents.js';
 
-/** The parts of `OrderLedger` to which old entries and snapshots are adapted. */
-interface Ledger {
+/**
+ * What `LegacyOrders` uses of the `OrderLedger` that owns it. Old and new entries place their orders in the same state,
+ * so the ledger passes these private parts to the constructor.
+ */
+interface LedgerAccess {
   readonly orders: PlacedOrders;
   readonly keys: KeyMemory;
-  stateHash(): StateHash;
+  readonly stateHash: StateHash;
+  /** Returns the index of the last applied entry. */
   lastIndex(): number;
-  recomputeHash(): string;
+  /** Looks a key up among both the open intents and the finished orders. */
   lookup(key: string, fingerprint: string): KeyLookup;
+  /** Stores an order's outcome under its key, and places the order if it was sold. */
   settle(sale: RecordedSale, digestId: number, facts: SettlementFacts): SettledOrder;
 }
 
@@ -29,7 +35,7 @@ interface Ledger {
 export class LegacyOrders {
   private readonly intents = new OpenIntents();
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(private readonly ledger: LedgerAccess) {}
 
   /** Every intent up to this id has an outcome, and new ones get higher ids, so the catalog may forget their debits. */
   get settledThrough(): number {
@@ -60,7 +66,9 @@ export class LegacyOrders {
 
   apply(command: IntentCommand | OutcomesCommand, { index, time }: { index: number; time: number }): Applied {
     if (command.kind === 'intent') return { result: this.openIntent(index, command), settled: [] };
-    const settled = command.outcomes.flatMap((outcome) => this.settle(outcome, { time, version: command.version }));
+    const settled = command.outcomes.flatMap((outcome) =>
+      this.settleIntent(outcome, { time, version: command.version }),
+    );
     return { result: { kind: 'settled', count: settled.length }, settled };
   }
 
@@ -69,21 +77,18 @@ export class LegacyOrders {
     for (const intent of open) this.intents.open(intent);
   }
 
-  snapshotInFirstFormat(common: Pick<FirstFormat, 'lastIndex' | 'soldDigest' | 'hash' | 'open'>): FirstFormat {
+  snapshotInFirstFormat(common: CommonContents): FirstFormat {
     const { orders, keys } = this.ledger;
-    const finished = [...keys.values()];
-    return encodeFirstFormat({ ...common, salesThrough: undefined, orders: orders.slice(0, orders.count), finished });
+    return encodeFirstFormat({ ...common, orders: orders.slice(0, orders.count), finished: [...keys.values()] });
   }
 
-  restoreFirstFormat(stored: FirstFormat): void {
+  /** Replaces the ledger's orders and keys with those of a snapshot in the first format. */
+  restoreOrdersAndKeys(placed: readonly PlacedOrder[], finished: readonly FinishedKey[]): void {
     const { orders, keys } = this.ledger;
-    const decoded = decodeFirstFormat(stored);
     orders.clear();
     keys.clear();
-    for (const order of decoded.orders) orders.place(order);
-    for (const key of decoded.finished) keys.remember(key);
-    const hash = this.ledger.recomputeHash();
-    invariant(hash === stored.hash, `the restored state hashes to ${hash}, its snapshot says ${stored.hash}`);
+    for (const order of placed) orders.place(order);
+    for (const key of finished) keys.remember(key);
   }
 
   private openIntent(index: number, command: IntentCommand): IntentResult {
@@ -92,7 +97,7 @@ export class LegacyOrders {
       case 'unknown': {
         const intent: OpenIntent = { intent: index, ...keyedOrderOf(command) };
         this.intents.open(intent);
-        this.ledger.stateHash().add(factOfIntent(intent));
+        this.ledger.stateHash.add(factOfIntent(intent));
         return { kind: 'opened', intent: index };
       }
       case 'open':
@@ -105,10 +110,10 @@ export class LegacyOrders {
     }
   }
 
-  private settle(outcome: IntentOutcome, facts: SettlementFacts): readonly SettledOrder[] {
+  private settleIntent(outcome: IntentOutcome, facts: SettlementFacts): readonly SettledOrder[] {
     const intent = this.intents.close(outcome.intent);
     if (intent === undefined) return [];
-    this.ledger.stateHash().remove(factOfIntent(intent));
+    this.ledger.stateHash.remove(factOfIntent(intent));
     return [this.ledger.settle({ ...intent, outcome: outcome.result }, intent.intent, facts)];
   }
 }
