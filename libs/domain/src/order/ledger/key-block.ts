@@ -59,6 +59,7 @@ export class KeyBlock {
    * @param bytes - The result of `written`.
    */
   static from(bytes: Buffer): KeyBlock {
+    invariant(bytes.length > firstOffset, `a block of keys must contain a record, but has only ${bytes.length} bytes`);
     const block = new KeyBlock(new PackedFields(bytes));
     block.end = bytes.length;
     block.rebuildHashTable(small.slots);
@@ -204,6 +205,8 @@ export class KeyBlock {
     fields.offset = firstOffset;
     for (let offset = firstOffset; offset < this.end; offset = fields.offset) {
       if (slots < full.slots && this.keys >= fillMax * slots) return this.rebuildHashTable(full.slots);
+      // A search ends at an empty slot, so one must remain.
+      invariant(this.keys < slots - 1, 'a block of keys must have fewer records than its hash table has slots');
       fields.skipText();
       this.enter(hashOf(fields.bytes, offset, fields.offset), offset);
       fields.skipText();

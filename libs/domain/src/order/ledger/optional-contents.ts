@@ -1,4 +1,5 @@
 import type { OptionalContent } from '@toystore/contracts';
+import { invariant } from './invariant.js';
 import type { BlockBytes } from './stored-block.js';
 
 const blockBytes = 1024 * 1024;
@@ -8,7 +9,7 @@ const blank = 0x20;
 /** Lines of the form `<order number> <JSON>` in UTF-8, in ascending order of their numbers. */
 interface Block {
   readonly firstNumber: number;
-  readonly lines: Buffer;
+  lines: Buffer;
 }
 
 /**
@@ -17,10 +18,12 @@ interface Block {
  */
 export class OptionalContents {
   private readonly blocks: Block[];
-  /** The buffer to which the fields of new orders are appended. It is allocated by the first `append`. */
+  /** A buffer of `blockBytes` that starts with the last block's lines. It is allocated by the first `append`. */
   private space: Buffer | undefined;
 
   constructor(stored: readonly Buffer[] = []) {
+    for (const lines of stored)
+      invariant(lines.at(-1) === lineFeed, 'a block of optional fields must end with a whole line');
     this.blocks = stored.map((lines) => ({ firstNumber: numberAt(lines, 0), lines }));
   }
 
@@ -31,28 +34,25 @@ export class OptionalContents {
   /** @param number - The order number, which must be greater than all earlier ones. */
   append(number: number, content: OptionalContent): void {
     const line = Buffer.from(`${number} ${JSON.stringify(content)}\n`);
-    const fits = (this.blocks.at(-1)?.lines.length ?? Infinity) + line.length <= blockBytes;
-    const { firstNumber, lines } = (fits ? this.blocks.pop() : undefined) ?? {
-      firstNumber: number,
-      lines: Buffer.alloc(0),
-    };
-    if (!fits || this.space === undefined) this.space = Buffer.concat([lines], blockBytes);
-    line.copy(this.space, lines.length);
-    this.blocks.push({ firstNumber, lines: this.space.subarray(0, lines.length + line.length) });
+    const last = this.blocks.at(-1);
+    if (last !== undefined && last.lines.length + line.length <= blockBytes) this.extend(last, line);
+    else this.startBlock(number, line);
   }
 
-  /** Finds the optional fields of an order with a binary search over the bytes of one block. */
+  /**
+   * Finds the optional fields of an order with a binary search in one block. Lines differ in length and have no index,
+   * so each step picks the middle byte of the remaining range, and reads the line that contains it.
+   */
   find(number: number): OptionalContent | undefined {
     const lines = this.blocks.findLast(({ firstNumber }) => firstNumber <= number)?.lines;
     if (lines === undefined) return undefined;
-    for (let from = 0, to = lines.length; from < to;) {
-      const end = lines.indexOf(lineFeed, (from + to) >> 1);
-      const start = lines.lastIndexOf(lineFeed, end - 1) + 1;
+    let [low, high] = [0, lines.length];
+    while (low < high) {
+      const { start, end } = lineAround(lines, (low + high) >>> 1);
       const found = numberAt(lines, start);
-      if (found === number)
-        return JSON.parse(lines.toString('utf8', lines.indexOf(blank, start), end)) as OptionalContent;
-      if (found < number) from = end + 1;
-      else to = start;
+      if (found === number) return contentAt(lines, start, end);
+      if (found < number) low = end;
+      else high = start;
     }
     return undefined;
   }
@@ -60,6 +60,27 @@ export class OptionalContents {
   written(): readonly BlockBytes[] {
     return this.blocks.map(({ lines }, position) => ({ bytes: lines, isFinal: position < this.blocks.length - 1 }));
   }
+
+  private startBlock(firstNumber: number, line: Buffer): void {
+    this.space = Buffer.concat([line], blockBytes);
+    this.blocks.push({ firstNumber, lines: this.space.subarray(0, line.length) });
+  }
+
+  private extend(last: Block, line: Buffer): void {
+    this.space ??= Buffer.concat([last.lines], blockBytes);
+    line.copy(this.space, last.lines.length);
+    last.lines = this.space.subarray(0, last.lines.length + line.length);
+  }
+}
+
+/** Returns where the line with the byte at `offset` starts, and where the next line starts. */
+function lineAround(lines: Buffer, offset: number): { readonly start: number; readonly end: number } {
+  const start = offset === 0 ? 0 : lines.lastIndexOf(lineFeed, offset - 1) + 1;
+  return { start, end: lines.indexOf(lineFeed, offset) + 1 };
+}
+
+function contentAt(lines: Buffer, start: number, end: number): OptionalContent {
+  return JSON.parse(lines.toString('utf8', lines.indexOf(blank, start), end)) as OptionalContent;
 }
 
 function numberAt(lines: Buffer, start: number): number {

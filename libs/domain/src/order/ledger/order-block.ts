@@ -36,7 +36,9 @@ export class OrderBlock {
   static from(bytes: Buffer): OrderBlock {
     const [width] = bytes;
     invariant(width === narrow || width === wide, `a block of orders must begin with 2 or 4, not with ${width}`);
-    return new OrderBlock(bytes, width, (bytes.length - headerBytes) / (2 * width));
+    const rows = (bytes.length - headerBytes) / (2 * width);
+    invariant(Number.isInteger(rows), 'a block of orders must not end inside an order');
+    return new OrderBlock(bytes, width, rows);
   }
 
   get count(): number {

@@ -1,3 +1,4 @@
+import { invariant } from './invariant.js';
 import { hash64 } from './state-hash.js';
 import type { BlockBytes } from './stored-block.js';
 
@@ -27,6 +28,7 @@ export class OrderTimes {
   private formatted = { minute: unknown, text: '' };
 
   constructor(stored: readonly Buffer[] = []) {
+    for (const { length } of stored) invariant(length % runBytes === 0, 'a block of times must not end inside a run');
     this.blocks = stored.map((bytes) => (bytes.length === blockBytes ? bytes : Buffer.concat([bytes], blockBytes)));
     this.runCount = stored.reduce((count, { length }) => count + length / runBytes, 0);
     for (let run = 0; run < this.runCount; run++) this.noteEdge(run);

@@ -1,6 +1,10 @@
+import { invariant } from './invariant.js';
+
+const tooShort = 'a block of packed fields must not end inside a field';
+
 /**
  * Packs strings and non-negative integers compactly into one buffer. Equal values have equal bytes, so packed strings
- * can be compared and hashed without decoding them.
+ * can be compared and hashed without decoding them. Reading past the end of the buffer throws.
  */
 export class PackedFields {
   /** The offset at which the next field is written or read. */
@@ -20,7 +24,8 @@ export class PackedFields {
   readNumber(): number {
     let value = 0;
     for (let factor = 1; ; factor *= 0x80) {
-      const byte = this.bytes[this.offset++] as number;
+      const byte = this.bytes[this.offset++];
+      invariant(byte !== undefined, tooShort);
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) return value;
     }
@@ -45,14 +50,19 @@ export class PackedFields {
     const head = this.readNumber();
     const form = forms[head];
     const from = this.offset;
-    this.offset += form?.bytes ?? head - forms.length;
+    this.skip(form?.bytes ?? head - forms.length);
     if (form === undefined) return this.bytes.toString('utf8', from, this.offset);
     return form.textOf(this.bytes.toString('hex', from, this.offset));
   }
 
   skipText(): void {
     const head = this.readNumber();
-    this.offset += forms[head]?.bytes ?? head - forms.length;
+    this.skip(forms[head]?.bytes ?? head - forms.length);
+  }
+
+  private skip(bytes: number): void {
+    this.offset += bytes;
+    invariant(this.offset <= this.bytes.length, tooShort);
   }
 }
 
