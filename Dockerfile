@@ -17,15 +17,20 @@ WORKDIR /build
 COPY . .
 RUN npm ci --ignore-scripts && node tools/workspace/build.mjs && node tools/packing/dist/main.js assemble \
   && cp "$(command -v node)" /node && mkdir -p -m 770 /folders/data /folders/secret
+# The `toystore` command is a link, so that no wrapper stands between the lab and its signals, input and exit code. The
+# lab recognizes the link's name, and then takes its defaults from the container.
+RUN cp LICENSE dist && chmod 644 dist/LICENSE && chmod 755 dist/tools/lab/dist/main.js \
+  && mkdir /commands && ln -s /opt/toystore/tools/lab/dist/main.js /commands/toystore
 
 FROM ${BASE_IMAGE}
 COPY --from=build /node /usr/local/bin/node
+COPY --from=build /commands/ /usr/local/bin/
 COPY --from=dependencies /image/node_modules /opt/toystore/node_modules
 COPY --from=build /build/dist /opt/toystore
 # Every user in group 0 can write to these folders, because OpenShift runs containers with an arbitrary user id.
 COPY --from=build --chown=10001:0 /folders/ /
 WORKDIR /opt/toystore
-# TOYSTORE_IMAGE makes messages show commands in the form that works with a container.
+# TOYSTORE_IMAGE enables the defaults of the `toystore` command, and makes messages suggest that command.
 ENV NODE_ENV=production HOST=0.0.0.0 TOYSTORE_IMAGE=1
 USER 10001:0
 VOLUME /data

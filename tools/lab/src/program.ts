@@ -1,11 +1,12 @@
 import 'reflect-metadata';
 import { CommanderError } from 'commander';
-import type { StoreLocation } from './hints/commands-for-store.js';
+import { addContainerRules } from './cli/container-rules.js';
 import { endProcess } from './cli/end-process.js';
-import { printFailure } from './cli/output.js';
+import { printFailure, type StoreOptions } from './cli/output.js';
 import { labProgram } from './cli/program.js';
 import { loadLabSettings, readMembersFile } from './cli/settings-files.js';
 import { dispatchCommand } from './control/dispatch-command.js';
+import { containerOf } from './installation/image.js';
 
 const stdout = (text: string): void => void process.stdout.write(`${text}\n`);
 const stderr = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -18,7 +19,7 @@ export async function main(): Promise<void> {
   // There is nowhere to report that standard error cannot be written, and a lost warning must not end the command.
   process.stderr.on('error', () => undefined);
 
-  let store: StoreLocation = {};
+  let store: StoreOptions = {};
   const program = labProgram({
     send: dispatchCommand,
     sendToMembers: async (file, command) => {
@@ -40,10 +41,15 @@ export async function main(): Promise<void> {
     exitCode: (code) => (process.exitCode = code),
   });
 
-  // Only `up` and `import` start the user's store. Other commands find the running store through its data folder.
-  program.hook('preSubcommand', (_, command) => {
-    if (['up', 'import'].includes(command.name())) for (const notice of loadLabSettings()) stderr(notice);
-  });
+  const container = containerOf(process.argv[1] ?? '', process.env);
+  if (container !== undefined) addContainerRules(program, { kind: container, env: process.env });
+
+  // Only `up` and `import` start the user's store, and neither does so in a service's container. Other commands find
+  // the running store through its data folder.
+  if (container === undefined || container === 'store')
+    program.hook('preSubcommand', (_, command) => {
+      if (['up', 'import'].includes(command.name())) for (const notice of loadLabSettings()) stderr(notice);
+    });
 
   try {
     await program.parseAsync();

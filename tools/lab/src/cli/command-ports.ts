@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import type { LabCommand } from '../control/lab-command.js';
+import type { EnvironmentFile } from './environment-file.js';
 
 /** The options of every command that acts on a running store. */
 export interface ClientOptions {
   readonly dataDir: string;
-  readonly env?: string;
+  readonly env?: EnvironmentFile;
   readonly json?: boolean;
 }
 

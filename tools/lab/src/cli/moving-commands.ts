@@ -10,6 +10,7 @@ import { exportStaged } from '../moving/staged-file.js';
 import { defaultDataDir } from '../store/defaults.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
+import { containerSettings, type EnvironmentFile, settingsName, typedEnvironmentFile } from './environment-file.js';
 import { offlineExportLines, reconciliationLines } from './export-lines.js';
 import { typedFile, typedPath } from './typed-path.js';
 
@@ -45,7 +46,7 @@ export type ImportStore = (options: {
   readonly replace?: boolean;
   readonly file: string;
   readonly dataDir: string;
-  readonly environmentFile?: string;
+  readonly environmentFile?: EnvironmentFile;
   readonly engine?: string;
   readonly catalogs?: number;
 }) => Promise<ImportReport>;
@@ -54,7 +55,7 @@ export type ImportStore = (options: {
 export type ExportOffline = (options: {
   readonly file: string;
   readonly dataDir: string;
-  readonly environmentFile?: string;
+  readonly environmentFile?: EnvironmentFile;
 }) => Promise<OfflineExportReport>;
 
 interface MovingPorts extends CommandPorts {
@@ -93,10 +94,14 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
           ...(previous
             ? [`The file's previous export may have data that this one lacks, and was saved as ${previous}.`]
             : []),
-          `To create a store from this file: npm run lab -- import ${isStreamed ? 'FILE' : shellWord(file)} ${env === undefined ? '' : `--env ${shellWord(env)} `}--data-dir DIR`,
+          `To create a store from this file: npm run lab -- import ${isStreamed ? 'FILE' : shellWord(file)} ${typeof env === 'string' ? `--env ${shellWord(env)} ` : ''}--data-dir DIR`,
         ].join('\n');
       if (options.offline) {
-        const report = await exportOffline({ file, dataDir, ...(env && { environmentFile: typedPath(env) }) });
+        const report = await exportOffline({
+          file,
+          dataDir,
+          ...(env && { environmentFile: typedEnvironmentFile(env) }),
+        });
         print(output, report, () => text(report, offlineExportLines(report)));
         if (report.problems) exitCode(1);
         return;
@@ -153,7 +158,7 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
         ...(replace && { replace }),
         file: typedFile(file),
         dataDir,
-        ...(env !== undefined && { environmentFile: typedPath(env) }),
+        ...(env !== undefined && { environmentFile: typedEnvironmentFile(env) }),
         ...(engine && { engine }),
         ...(catalogs !== undefined && { catalogs }),
       });
@@ -165,7 +170,7 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
           env === undefined
             ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${currency === 'USD' ? '' : ` --currency ${currency}`}${isRestocking === false ? ' --no-restock' : ''}${engine ? engineHint(engine) : ''}`
             : isOnServer
-              ? `The server in ${env} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
+              ? `The server in ${settingsName(env)} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
               : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
         return [result, ...replacedLines(report, options), ...restockLines(report), reissueWarning(orders)].join('\n');
       });
@@ -181,7 +186,9 @@ function requireMachineOptions(command: Command): void {
   if (!isTyped('dataDir'))
     reject("With --env, add --data-dir with the folder for this machine's data, such as /var/lib/toystore.");
   if (isTyped('engine') || isTyped('catalogs'))
-    reject('With --env, the file selects the engine and the catalogs. Omit --engine and --catalogs.');
+    reject(
+      `${command.getOptionValue('env') === containerSettings ? "The container's settings select" : 'With --env, the file selects'} the engine and the catalogs. Omit --engine and --catalogs.`,
+    );
 }
 
 function contents(orders: number, products: number): string {

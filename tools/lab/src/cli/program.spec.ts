@@ -21,8 +21,8 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
       sent.push({ dataDir, command });
       return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
     },
-    sendToMembers: (dataDir, command) => {
-      sent.push({ dataDir, command });
+    sendToMembers: (file, command) => {
+      sent.push({ dataDir: String(file), command });
       return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
     },
     up: (options) => Promise.resolve(void started.push(options)),

@@ -15,11 +15,12 @@ import type { VerifyReport } from '../verification/verify-report.js';
 import { idleWaitMsDefault } from '../verification/verify-store.js';
 import { asTypedHere, programName } from '../installation/store-commands.js';
 import { defaultDataDir, defaultPort } from '../store/defaults.js';
-import { commandsForStore, type StoreLocation } from '../hints/commands-for-store.js';
+import { commandsForStore } from '../hints/commands-for-store.js';
 import type { ClientOptions, PrintOptions } from './command-ports.js';
+import { type EnvironmentFile, typedEnvironmentFile } from './environment-file.js';
 import { faultLines } from './fault-lines.js';
 import { addHelpNotes } from './help-notes.js';
-import { printResult } from './output.js';
+import { printResult, type StoreOptions } from './output.js';
 import { cutLines, statusTable, verifyTables } from './tables.js';
 import { explanationLines } from './explanation-lines.js';
 import { addMovingCommands, type ExportOffline, type ImportStore } from './moving-commands.js';
@@ -45,7 +46,7 @@ interface VerifySettings {
 export interface ProgramPorts {
   readonly send: typeof sendCommand;
   /** Like `send`, for processes that the lab did not start. Their addresses come from the environment file. */
-  readonly sendToMembers: (environmentFile: string, command: LabCommand) => Promise<unknown>;
+  readonly sendToMembers: (environmentFile: EnvironmentFile, command: LabCommand) => Promise<unknown>;
   readonly up: (options: UpOptions) => Promise<void>;
   readonly importStore: ImportStore;
   readonly exportOffline: ExportOffline;
@@ -54,7 +55,7 @@ export interface ProgramPorts {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   /** Called before a command runs, with the location of the toy store that the command acts on. */
-  readonly onStore?: (store: StoreLocation) => void;
+  readonly onStore?: (store: StoreOptions) => void;
   /** Called with the exit code if it is not 0. */
   readonly exitCode: (code: number) => void;
 }
@@ -65,7 +66,7 @@ export function labProgram(ports: ProgramPorts): Command {
     .description('Starts, supervises, kills, pauses and verifies the processes of a local toy store.')
     .showHelpAfterError(asTypedHere('(see: npm run lab -- --help)'))
     .exitOverride()
-    .hook('preAction', (_, command) => ports.onStore?.(command.opts<StoreLocation>()));
+    .hook('preAction', (_, command) => ports.onStore?.(command.opts<StoreOptions>()));
 
   program
     .command('up')
@@ -124,7 +125,7 @@ export function labProgram(ports: ProgramPorts): Command {
     );
   };
   const send = ({ env, dataDir }: ClientOptions, command: LabCommand): Promise<unknown> =>
-    env === undefined ? ports.send(dataDir, command) : ports.sendToMembers(typedPath(env), command);
+    env === undefined ? ports.send(dataDir, command) : ports.sendToMembers(typedEnvironmentFile(env), command);
   const sendAndPrint = async <T>(
     options: ClientOptions,
     command: LabCommand,

@@ -7,7 +7,9 @@ import {
   SettingsFileError,
   settingsFilesIn,
 } from '@toystore/contracts/settings';
+import type { Environment } from '@toystore/service';
 import { LabError } from '../lab-error.js';
+import { containerSettings, type EnvironmentFile } from './environment-file.js';
 import { decidedByTheLab, pathVariables } from './store-settings.js';
 
 const thisCheckout = new URL('../../../../', import.meta.url);
@@ -35,11 +37,16 @@ export function loadLabSettings(env: NodeJS.ProcessEnv = process.env, checkout: 
  * Reads the file that `--env` names: as dotenv if it is a settings file of this checkout, otherwise in systemd's
  * format. Warns about misspelled settings, by default on standard error.
  */
-export function readMembersFile(path: string, warn: (message: string) => void = console.warn): Record<string, string> {
-  const format = settingsFilesIn(thisCheckout).includes(path) ? 'dotenv' : 'systemd';
-  const settings = asLabError(() => readEnvironmentFile(path, format));
+export function readMembersFile(file: EnvironmentFile, warn: (message: string) => void = console.warn): Environment {
+  const path = file === containerSettings ? undefined : file;
+  const settings = path === undefined ? process.env : settingsInFile(path);
   for (const warning of misspelledSettings(settings, () => path)) warn(warning);
   return settings;
+}
+
+function settingsInFile(path: string): Environment {
+  const format = settingsFilesIn(thisCheckout).includes(path) ? 'dotenv' : 'systemd';
+  return asLabError(() => readEnvironmentFile(path, format));
 }
 
 function asLabError<T>(read: () => T): T {

@@ -1,15 +1,15 @@
 import { type Command, Option } from 'commander';
-import { toyListBytesMax, type ToyImportReport, toyListOptions, type ToyListOptions } from '@toystore/contracts';
-import { readFileSync, statSync } from 'node:fs';
+import { type ToyImportReport, toyListOptions, type ToyListOptions } from '@toystore/contracts';
 import { LabError, messageOf } from '../lab-error.js';
 import { standardStream, writeThrough } from '../moving/file-target.js';
 import { findExport } from '../moving/store-file.js';
 import { importLines } from '../toys/import-lines.js';
+import { readToyList } from '../toys/read-toy-list.js';
 import { type ToyExport, unknownImportOutcome } from '../toys/toy-list-transfer.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { unlessInterrupted } from './interrupted-write.js';
 import { addToyCorrections } from './toy-corrections.js';
-import { typedFile, typedPath } from './typed-path.js';
+import { typedFile } from './typed-path.js';
 
 interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
@@ -29,7 +29,7 @@ export function addToysCommand(program: Command, { command, send, print }: Comma
   const listOptionsGiven = addListOptions(importing);
   importing.action(async (file: string, options: ImportOptions) => {
     const { dryRun, encoding } = options;
-    const list = readList(typedPath(file)).toString('base64');
+    const list = (await readToyList(typedFile(file))).toString('base64');
     const listOptions = listOptionsGiven();
     const kind = listOptions === undefined ? 'import-toys' : 'import-toys-with-options';
     const sent = send(options, { kind, list, apply: dryRun !== true, encoding, listOptions });
@@ -66,20 +66,6 @@ function addListOptions(command: Command): () => ToyListOptions | undefined {
     });
     return given.length === 0 ? undefined : Object.fromEntries(given);
   };
-}
-
-function readList(path: string): Buffer {
-  try {
-    const { size } = statSync(path);
-    if (size <= toyListBytesMax) return readFileSync(path);
-    throw new LabError(
-      'invalid-command',
-      `${path} has ${size} bytes; a toy list may have at most ${toyListBytesMax}. Nothing was changed.`,
-    );
-  } catch (cause) {
-    if (cause instanceof LabError) throw cause;
-    throw new LabError('invalid-command', `The toy list cannot be read: ${messageOf(cause)}`, { cause });
-  }
 }
 
 async function writeList(path: string, list: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { StoreTraits } from '../hints/store-traits.js';
 import { suggestionsFor } from '../hints/suggestions.js';
+import { isInImage } from '../installation/image.js';
 
 /** What is printed when the store is ready: where each frontend listens and what to try next. */
 export function welcome(
@@ -15,7 +16,7 @@ export function welcome(
   return [
     `The toy store is open: ${store.urls.join(' ')}`,
     ...store.pageUrls.map((pageUrl) => `Watch it, and kill what you like: ${pageUrl}`),
-    ...(process.env['TOYSTORE_IMAGE'] !== undefined && store.pageUrls.length > 0
+    ...(isInImage() && store.pageUrls.length > 0
       ? ['The page has buttons only if this container uses the host’s network (docker run --network host).']
       : []),
     '',

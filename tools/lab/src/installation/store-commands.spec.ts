@@ -1,10 +1,9 @@
 import { writeFileSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { installedIn } from './installed-in.js';
-import { asTypedHere, commandsIn } from './store-commands.js';
+import { asTypedHere, commandsIn, commandsInContainer } from './store-commands.js';
 
 describe('installedIn, which finds the application that has installed the package', () => {
   it.each([
@@ -67,7 +66,19 @@ describe('the CLI commands suggested in a message', () => {
   it('use docker exec when the store runs in a container', () => {
     const { lab } = commandsIn(undefined, { TOYSTORE_IMAGE: '1' });
 
-    expect(lab).toBe(`docker exec ${hostname()} node tools/lab/dist/main.js`);
+    expect(lab).toMatch(/^docker exec \w+ toystore$/);
+  });
+
+  it.each([
+    ['3f9c0a1b7d2e', '3f9c0a1b7d2e'],
+    ['shop-server', 'CONTAINER'],
+    ['frontend-5d8f7c9b6d-x2x4k', 'CONTAINER'],
+    ['db01', 'CONTAINER'],
+    ['3f9c0a1b7d2e.example.org', 'CONTAINER'],
+  ])("name a container by its host name only if that is a container's id (%s)", (hostName, name) => {
+    expect(asTypedHere(message, commandsInContainer(hostName))).toBe(
+      `Start it: docker exec ${name} toystore start order-1. Or docker exec ${name} toystore up --faults, docker exec ${name} toystore up, docker exec ${name} node apps/client/dist/main.js --clients 5`,
+    );
   });
 
   it('omit npx after a global installation [needs a POSIX shell]', () => {

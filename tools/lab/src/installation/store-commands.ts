@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '../hints/shell-word.js';
+import { isInImage } from './image.js';
 import { installedIn } from './installed-in.js';
 
 /** The shell commands that run the lab, start the store and run the client. */
@@ -29,10 +30,7 @@ export function commandsIn(
 }
 
 function portableCommandsIn(folder: string | undefined, env: NodeJS.ProcessEnv): StoreCommands {
-  if (env['TOYSTORE_IMAGE'] !== undefined) {
-    const inside = `docker exec ${hostname()} node`;
-    return named(`${inside} tools/lab/dist/main.js`, `${inside} apps/client/dist/main.js`);
-  }
+  if (isInImage(env)) return commandsInContainer(hostname());
   if (folder === undefined) return ofCheckout;
   const manifest = join(folder, 'package.json');
   // After `npm install --global`, the installation folder has no package.json and the commands are on the PATH.
@@ -49,6 +47,12 @@ function portableCommandsIn(folder: string | undefined, env: NodeJS.ProcessEnv):
     run.packages.length === 1 && only !== undefined ? `${npx} ${shellWord(only)}` : `${npx} ${packages} -- toystore`,
     `${npx} ${packages} -- toystore-client`,
   );
+}
+
+/** A container's host name is its id by default. With `--network host` it is the machine's, which names no container. */
+export function commandsInContainer(hostName: string): StoreCommands {
+  const inside = `docker exec ${/^[0-9a-f]{12}$/.test(hostName) ? hostName : 'CONTAINER'}`;
+  return named(`${inside} toystore`, `${inside} node apps/client/dist/main.js`);
 }
 
 function named(lab: string, client: string): StoreCommands {
