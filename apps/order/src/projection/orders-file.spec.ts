@@ -19,28 +19,28 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true }));
 
-async function follow(texts: readonly string[]): Promise<string> {
+async function writeAll(texts: readonly string[]): Promise<string> {
   const file = await OrdersFile.open(path);
-  for (const text of texts) await file.follow(text);
+  for (const text of texts) await file.verifyOrAppend(text);
   await file.close();
   return readFile(path, 'utf8');
 }
 
 describe('OrdersFile', () => {
   it('creates the file and its folder', async () => {
-    expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);
+    expect(await writeAll([ordersCsvHeader, ...rows])).toBe(whole);
   });
 
   it('appends only the missing rows when an existing file is reopened', async () => {
-    await follow([ordersCsvHeader, ...rows.slice(0, 1)]);
+    await writeAll([ordersCsvHeader, ...rows.slice(0, 1)]);
 
-    expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);
+    expect(await writeAll([ordersCsvHeader, ...rows])).toBe(whole);
   });
 
   it('completes a row that was written partly', async () => {
-    await follow([ordersCsvHeader]);
+    await writeAll([ordersCsvHeader]);
     await writeFile(path, `${ordersCsvHeader}${rows[0]}1,f`);
 
-    expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);
+    expect(await writeAll([ordersCsvHeader, ...rows])).toBe(whole);
   });
 });

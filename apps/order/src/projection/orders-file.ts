@@ -28,7 +28,7 @@ export class OrdersFile {
    * Appends `text` after the verified part of the file, unless the file already has it there. Resolves to false, and
    * changes nothing, if the file has other content there. A call that rejects can be repeated.
    */
-  async follow(text: string): Promise<boolean> {
+  async verifyOrAppend(text: string): Promise<boolean> {
     const bytes = Buffer.from(text);
     const found = this.isAhead ? await this.read(this.position, bytes.length) : Buffer.alloc(0);
     if (!found.equals(bytes.subarray(0, found.length))) return false;
@@ -38,7 +38,7 @@ export class OrdersFile {
   }
 
   /** The number of bytes at the start of the file that are known to be correct. */
-  get followedBytes(): number {
+  get verifiedBytes(): number {
     return this.position;
   }
 
@@ -49,7 +49,7 @@ export class OrdersFile {
 
   /**
    * Skips verification of the file's first `bytes` bytes, provided that they end with `text`, and returns whether they
-   * do. Call this method before the first `follow`.
+   * do. Call this method before the first `verifyOrAppend`.
    */
   async skipTo(bytes: number, text: string): Promise<boolean> {
     const expected = Buffer.from(text);

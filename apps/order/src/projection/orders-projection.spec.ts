@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import { computedFields, optionalFields } from '@toystore/contracts';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { columnsOf, csvHeader, csvRows } from './orders-csv.js';
-import { writeMarks } from './followed-marks.js';
+import { writeCheckpoints } from './checkpoints.js';
 import { OrdersProjection } from './orders-projection.js';
 
 let folder: string;
@@ -109,7 +109,7 @@ describe('OrdersProjection (writes orders.csv)', () => {
   it('adds a byte-order mark to a file that an earlier release wrote, even if the file is otherwise up to date', async () => {
     const earlier = 'number,name,quantity\n0,Teddybär,1\n';
     await writeFile(path, earlier);
-    await writeMarks(path, [{ orders: 1, bytes: Buffer.byteLength(earlier) }]);
+    await writeCheckpoints(path, [{ orders: 1, bytes: Buffer.byteLength(earlier) }]);
     const { projection, order } = replica();
     order('Teddybär');
     order('fox');

@@ -3,7 +3,7 @@ import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplica
 import { archiveCsv } from '@toystore/cluster';
 import { OrderStateMachine, type PlacedOrder } from '@toystore/domain/order';
 import { orderConfig, type OrderConfig } from '../config/order.config.js';
-import { type CsvCheckpoint, readCheckpoints, writeMarks } from './followed-marks.js';
+import { type CsvCheckpoint, readCheckpoints, writeCheckpoints } from './checkpoints.js';
 import { columnsIn, columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { OrdersFile } from './orders-file.js';
 import { type OtherTimes, skipRowsWithOtherTimes } from './other-times.js';
@@ -103,7 +103,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
       const file = this.file ?? (await this.openFile());
       const needsRewrite = this.otherTimes !== undefined || this.header !== csvHeader(columnsOf(ledger));
       if (this.isOutdated) continue;
-      if (file.followedBytes === 0) await this.followHeader(file);
+      if (file.verifiedBytes === 0) await this.followHeader(file);
       else if (!file.isAhead && this.otherTimes === 'more') await this.archive(lostTimes);
       else if (!file.isAhead && needsRewrite) await this.rewriteFile();
       else if (this.followed < ledger.orderCount)
@@ -115,13 +115,13 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   private async followHeader(file: OrdersFile): Promise<void> {
-    if (!(await file.follow(this.header))) await this.archive();
+    if (!(await file.verifyOrAppend(this.header))) await this.archive();
   }
 
   private async follow(file: OrdersFile, orders: readonly PlacedOrder[]): Promise<void> {
     const columns = columnsIn(this.header);
     const times = this.machine.ledger.timesCoverage(this.followed + orders.length);
-    if (!(await file.follow(csvRows(orders, columns)))) {
+    if (!(await file.verifyOrAppend(csvRows(orders, columns)))) {
       const found = await skipRowsWithOtherTimes(file, orders, columns);
       if (found === undefined) return this.archive();
       if (this.otherTimes !== 'more') this.otherTimes = found;
@@ -144,9 +144,9 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     await rm(temporary, { force: true });
     const file = await OrdersFile.open(temporary);
     try {
-      await file.follow(csvHeader(columns));
+      await file.verifyOrAppend(csvHeader(columns));
       for (let first = 0; first < this.followed && !this.isOutdated; first += rowsPerWriteMax)
-        await file.follow(csvRows(ledger.ordersFrom(first, rowsPerWriteMax), columns));
+        await file.verifyOrAppend(csvRows(ledger.ordersFrom(first, rowsPerWriteMax), columns));
       await file.sync();
     } finally {
       await file.close();
@@ -199,8 +199,8 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   private async markProgress(file: OrdersFile, times: string): Promise<void> {
     if (this.followed < (this.marks.at(-1)?.orders ?? 0) + ordersPerCheckpoint) return;
     await file.sync();
-    this.marks = [...this.marks, { orders: this.followed, bytes: file.followedBytes, times }];
-    await writeMarks(this.path, this.marks);
+    this.marks = [...this.marks, { orders: this.followed, bytes: file.verifiedBytes, times }];
+    await writeCheckpoints(this.path, this.marks);
   }
 
   private logFailure(error: unknown): void {
