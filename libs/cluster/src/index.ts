@@ -1,6 +1,6 @@
 export { CatalogGroupTransport } from './catalog-group/catalog-group-transport.js';
 export { type InjectedFaults, injectedFaults } from './faults/injected-faults.js';
-export { archiveCsv } from './lost-files/archive-csv.js';
+export { CsvCopy } from './lost-files/csv-copy.js';
 export { LostFilesMonitor } from './lost-files/lost-files-monitor.js';
 export { IncomingCallsModule } from './peers/incoming-calls.module.js';
 export { type Peer, PeerConnections } from './peers/peer-connections.js';
@@ -8,5 +8,5 @@ export { PeersModule } from './peers/peers.module.js';
 export { CoarseClock } from './streams/coarse-clock.js';
 export { traceRequests } from './tracing/call-spans.js';
 
-// The services need these internal exports, for which `@quorumkit/leader` has no public equivalent.
-export { nodeFileOps, writeFileAtomically } from '@quorumkit/leader/internal';
+// The services need this internal export, for which `@quorumkit/leader` has no public equivalent.
+export { nodeFileOps } from '@quorumkit/leader/internal';

@@ -1,7 +1,7 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, rmdir, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { productFields } from '@toystore/contracts';
 import { Logger } from '@nestjs/common';
 import type { LeaderHealthIndicator } from '@quorumkit/leader';
@@ -16,16 +16,21 @@ beforeEach(async () => {
   await run({ index: 9, quantity: 3, hasQuorum: true });
 });
 
-afterEach(() => rm(folder, { recursive: true }));
+afterEach(async () => {
+  jest.restoreAllMocks();
+  await rm(folder, { recursive: true });
+});
 
-async function run({ index, quantity, hasQuorum }: { index: number; quantity: number; hasQuorum: boolean }) {
+function projectionOf({ index, quantity, hasQuorum }: { index: number; quantity: number; hasQuorum: boolean }) {
   const machine = new StockStateMachine();
   const health = { check: () => [{ ready: hasQuorum, hasQuorum }] } as unknown as LeaderHealthIndicator;
   const projection = new CatalogProjection(machine, health, { catalogCsvPath: join(folder, 'catalog.csv') });
   const products = [{ name: 'tux', quantity, priceCents: 100 }];
   machine.apply({ index, term: 1, time: 0, command: { kind: 'load', products } });
-  await projection.onApplicationShutdown();
+  return projection;
 }
+
+const run = (state: Parameters<typeof projectionOf>[0]) => projectionOf(state).onApplicationShutdown();
 
 const gaps = ','.repeat(productFields().length);
 
@@ -54,5 +59,36 @@ describe('CatalogProjection (writes catalog.csv)', () => {
     await run({ index: 2, quantity: 10, hasQuorum: true });
 
     expect(await rows()).toEqual([`tux,3,1.00${gaps}`, `tux,10,1.00${gaps}`]);
+  });
+
+  it.each([
+    ['replaces', 10],
+    ['archives', 2],
+  ])('creates a private file, and keeps a changed mode when it %s it [needs POSIX file modes]', async (_, index) => {
+    const path = join(folder, 'catalog.csv');
+    const created = await stat(path);
+    await chmod(path, 0o664);
+
+    await run({ index, quantity: 2, hasQuorum: true });
+
+    expect([created.mode & 0o777, (await stat(path)).mode & 0o777]).toEqual([0o600, 0o664]);
+  });
+
+  it('waits longer after each failed rewrite, and succeeds later', async () => {
+    const obstacle = join(folder, 'catalog.csv.tmp');
+    await mkdir(obstacle);
+    const timers = jest.spyOn(globalThis, 'setTimeout').mockReturnValue({ unref: () => undefined } as never);
+    const projection = projectionOf({ index: 10, quantity: 2, hasQuorum: true });
+
+    projection.onApplicationBootstrap();
+    for (let attempt = 0; attempt < 3; attempt++) {
+      timers.mock.calls[attempt]![0]();
+      while (timers.mock.calls.length === attempt + 1) await new Promise(setImmediate);
+    }
+    await rmdir(obstacle);
+    await projection.onApplicationShutdown();
+
+    expect(timers.mock.calls.map(([, delayMs]) => delayMs)).toEqual([1_000, 1_000, 2_000, 4_000]);
+    expect(await rows()).toEqual([`tux,2,1.00${gaps}`]);
   });
 });

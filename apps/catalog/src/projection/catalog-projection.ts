@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { LeaderHealthIndicator } from '@quorumkit/leader';
-import { archiveCsv, writeFileAtomically } from '@toystore/cluster';
+import { CsvCopy } from '@toystore/cluster';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { catalogCsv } from './catalog-csv.js';
@@ -21,6 +21,9 @@ const writeIntervalMs = 1_000;
 export class CatalogProjection implements OnApplicationBootstrap, OnApplicationShutdown {
   private readonly logger = new Logger(CatalogProjection.name);
   private readonly path: string;
+  private readonly csv: CsvCopy;
+  /** The time before the next write, which is longer than the interval after repeated failures. */
+  private delayMs = writeIntervalMs;
   private isStale = true;
   private isRunning = false;
   private isFailing = false;
@@ -33,6 +36,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     @Inject(catalogConfig.KEY) config: Pick<CatalogConfig, 'catalogCsvPath'>,
   ) {
     this.path = config.catalogCsvPath;
+    this.csv = new CsvCopy(this.path, 0o600);
     machine.changes$.subscribe(() => {
       this.isStale = true;
       this.schedule();
@@ -58,7 +62,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
         this.timer = undefined;
         if (this.isStale) this.schedule();
       });
-    }, writeIntervalMs);
+    }, this.delayMs);
     this.timer.unref();
   }
 
@@ -73,7 +77,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     return /^\d+\n$/.test(text) ? Number(text) : undefined;
   }
 
-  /** Never rejects. A failed write is retried after the interval. */
+  /** Never rejects. A failed write is retried later. */
   private async write(): Promise<void> {
     if (!this.isStale || !this.machine.ledger.isLoaded) return;
     const { ledger } = this.machine;
@@ -81,13 +85,16 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
       const writtenIndex = await this.readIndex();
       const isFileAhead = writtenIndex !== undefined && writtenIndex > ledger.sequence;
       if ((isFileAhead || writtenIndex === undefined) && !this.hasCaughtUp) return;
-      if (isFileAhead) this.logger.warn(await archiveCsv(this.path));
+      if (isFileAhead) this.logger.warn(await this.csv.archive());
       this.isStale = false;
       const index = ledger.sequence;
-      await writeFileAtomically(this.path, await catalogCsv(ledger.list()));
+      const text = await catalogCsv(ledger.list());
+      await this.csv.rewrite((file) => file.writeFile(text));
       await writeFile(`${this.path}.index`, `${index}\n`);
       this.isFailing = false;
+      this.delayMs = writeIntervalMs;
     } catch (error) {
+      this.delayMs = this.csv.retryDelayMsAfter(error);
       this.isStale = true;
       if (!this.isFailing) this.logger.error(`${this.path} could not be updated and is out of date: ${String(error)}`);
       this.isFailing = true;

@@ -54,6 +54,10 @@ export function csvRows(orders: readonly PlacedOrder[], columns: Columns): strin
   return stringify(rows, { ...spreadsheetCsvOptions.rows, cast: { string: toSpreadsheetText } });
 }
 
+export function timeCellOf(order: PlacedOrder): string {
+  return computedColumns.time.cellOf(order) ?? '';
+}
+
 function titleOf(column: keyof PlacedOrder): string {
   return isComputed(column) ? computedColumns[column].title : column;
 }

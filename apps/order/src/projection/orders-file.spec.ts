@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { CsvCopy } from '@toystore/cluster';
 import { OrdersFile } from './orders-file.js';
 
 const ordersCsvHeader = 'number,name,quantity\n';
@@ -20,7 +21,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 async function writeAll(texts: readonly string[]): Promise<string> {
-  const file = await OrdersFile.open(path);
+  const file = await OrdersFile.from(await new CsvCopy(path).open());
   for (const text of texts) await file.verifyOrAppend(text);
   await file.close();
   return readFile(path, 'utf8');

@@ -1,73 +1,57 @@
-import { type FileHandle, mkdir, open } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import type { FileHandle } from 'node:fs/promises';
 
 const headerBytesMax = 4096;
 
 /**
- * The file that `OrdersProjection` writes. It only grows. After a restart, its content is compared with the expected
- * text byte by byte, and what is missing at the end is appended. Writes therefore need no individual sync.
+ * The bytes of an open `orders.csv`. The caller passes the text that the file should have, piece by piece from its
+ * start. What the file already has is verified, and the rest is appended. Nothing is ever overwritten.
+ *
+ * Writes need no individual sync, because the next start appends whatever a crash has cut off.
  */
 export class OrdersFile {
-  private position = 0;
+  /** The number of bytes at the start of the file that are known to be correct. */
+  verifiedBytes = 0;
 
   private constructor(
-    private readonly file: FileHandle,
-    private readonly foundBytes: number,
+    private readonly handle: FileHandle,
+    private readonly bytesAtOpen: number,
   ) {}
 
-  static async open(path: string): Promise<OrdersFile> {
-    await mkdir(dirname(path), { recursive: true });
-    // Create the file first, because 'r+' requires it to exist. 'a+' cannot be used, because it ignores write
-    // positions.
-    await (await open(path, 'a')).close();
-    const file = await open(path, 'r+');
-    return new OrdersFile(file, (await file.stat()).size);
+  static async from(handle: FileHandle): Promise<OrdersFile> {
+    return new OrdersFile(handle, (await handle.stat()).size);
+  }
+
+  get hasUnverifiedBytes(): boolean {
+    return this.verifiedBytes < this.bytesAtOpen;
   }
 
   /**
-   * Appends `text` after the verified part of the file, unless the file already has it there. Resolves to false, and
-   * changes nothing, if the file has other content there. A call that rejects can be repeated.
+   * Ensures that `text` comes next after the verified bytes, by appending as much of it as is missing. Resolves to
+   * false, and changes nothing, if the file has other content there. A call that rejects can be repeated.
    */
   async verifyOrAppend(text: string): Promise<boolean> {
-    const bytes = Buffer.from(text);
-    const found = this.isAhead ? await this.read(this.position, bytes.length) : Buffer.alloc(0);
-    if (!found.equals(bytes.subarray(0, found.length))) return false;
-    await writeFully(this.file, bytes.subarray(found.length), this.position + found.length);
-    this.position += bytes.length;
-    return true;
-  }
-
-  /** The number of bytes at the start of the file that are known to be correct. */
-  get verifiedBytes(): number {
-    return this.position;
-  }
-
-  /** Whether the file has content after its verified part. */
-  get isAhead(): boolean {
-    return this.position < this.foundBytes;
-  }
-
-  /**
-   * Skips verification of the file's first `bytes` bytes, provided that they end with `text`, and returns whether they
-   * do. Call this method before the first `verifyOrAppend`.
-   */
-  async skipTo(bytes: number, text: string): Promise<boolean> {
     const expected = Buffer.from(text);
-    const start = bytes - expected.length;
-    if (start < 0 || bytes > this.foundBytes || !(await this.read(start, expected.length)).equals(expected))
-      return false;
-    this.position = bytes;
+    const found = this.hasUnverifiedBytes ? await this.readUnverified(expected.length) : Buffer.alloc(0);
+    if (!found.equals(expected.subarray(0, found.length))) return false;
+    await this.write(this.verifiedBytes + found.length, expected.subarray(found.length));
+    this.verifiedBytes += expected.length;
     return true;
   }
 
-  /** Resolves to at most `count` of the bytes after the verified part. */
-  peek(count: number): Promise<Buffer> {
-    return this.read(this.position, count);
+  /** Resolves to whether the file has `text` immediately before the byte offset `end`. */
+  async hasTextBefore(end: number, text: string): Promise<boolean> {
+    const expected = Buffer.from(text);
+    const start = end - expected.length;
+    return start >= 0 && end <= this.bytesAtOpen && (await this.read(start, expected.length)).equals(expected);
   }
 
-  /** Adds the next `count` bytes to the verified part, after the caller has checked them. */
-  skip(count: number): void {
-    this.position += count;
+  /** Counts the next bytes as verified, after the caller has checked them in another way. */
+  skip(byteCount: number): void {
+    this.verifiedBytes += byteCount;
+  }
+
+  readUnverified(bytesMax: number): Promise<Buffer> {
+    return this.read(this.verifiedBytes, bytesMax);
   }
 
   /** Resolves to the first line with its line break, or to undefined if the file has no complete line. */
@@ -76,26 +60,30 @@ export class OrdersFile {
   }
 
   sync(): Promise<void> {
-    return this.file.datasync();
+    return this.handle.datasync();
   }
 
   close(): Promise<void> {
-    return this.file.close();
+    return this.handle.close();
   }
 
-  private async read(position: number, count: number): Promise<Buffer> {
-    const bytes = Buffer.alloc(count);
+  private async read(start: number, bytesMax: number): Promise<Buffer> {
+    const bytes = Buffer.alloc(bytesMax);
     let length = 0;
-    for (let more = -1; length < count && more !== 0; length += more)
-      more = (await this.file.read(bytes, length, count - length, position + length)).bytesRead;
+    while (length < bytesMax) {
+      const { bytesRead } = await this.handle.read(bytes, length, bytesMax - length, start + length);
+      if (bytesRead === 0) break;
+      length += bytesRead;
+    }
     return bytes.subarray(0, length);
   }
-}
 
-/** Writes in a loop, because a full disk first causes a short write, and an error only on the next write. */
-async function writeFully(file: FileHandle, bytes: Buffer, position: number): Promise<void> {
-  for (let offset = 0; offset < bytes.length;) {
-    const { bytesWritten } = await file.write(bytes, offset, bytes.length - offset, position + offset);
-    offset += bytesWritten;
+  /** Writes in a loop, because a full disk first causes a short write, and an error only on the next write. */
+  private async write(start: number, bytes: Buffer): Promise<void> {
+    let length = 0;
+    while (length < bytes.length) {
+      const { bytesWritten } = await this.handle.write(bytes, length, bytes.length - length, start + length);
+      length += bytesWritten;
+    }
   }
 }

@@ -1,8 +1,9 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { CsvCopy } from '@toystore/cluster';
 import { computedFields, optionalFields } from '@toystore/contracts';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { columnsOf, csvHeader, csvRows } from './orders-csv.js';
@@ -202,6 +203,64 @@ describe('OrdersProjection (writes orders.csv)', () => {
   });
 });
 
+describe('replacing orders.csv', () => {
+  const earlierFormat = 'number,name,quantity\n0,tux,1\n';
+
+  afterEach(() => void jest.restoreAllMocks());
+
+  it.each([
+    ['a rewrite', 'tux'],
+    ['archiving', 'fox'],
+  ])('keeps its mode after %s [needs POSIX file modes]', async (_, name) => {
+    await writeFile(path, earlierFormat);
+    await chmod(path, 0o600);
+
+    await runWith(name);
+
+    expect(await readFile(path, 'utf8')).toBe(`\ufeffnumber,name,quantity\n0,${name},1\n`);
+    expect((await stat(path)).mode & 0o777).toBe(0o600);
+  });
+
+  it.each([
+    ['waits longer after each failed rewrite', 'orders.csv.tmp', [1_000, 2_000, 4_000]],
+    ['retries any other failure every second', 'orders.csv', [1_000, 1_000, 1_000]],
+  ])('%s, and succeeds later', async (_, blockedName, delays) => {
+    const obstacle = join(folder, blockedName);
+    await mkdir(obstacle);
+    if (obstacle !== path) await writeFile(path, earlierFormat);
+    const timers = jest.spyOn(globalThis, 'setTimeout').mockReturnValue({ unref: () => undefined } as never);
+    const { projection, order } = replica();
+    order('tux');
+
+    projection.onApplicationBootstrap();
+    for (let failures = 1; failures <= delays.length; failures++) {
+      while (timers.mock.calls.length < failures) await new Promise(setImmediate);
+      if (failures === delays.length) await rmdir(obstacle);
+      timers.mock.lastCall![0]();
+    }
+    await projection.onApplicationShutdown();
+
+    expect(timers.mock.calls.map(([, delayMs]) => delayMs)).toEqual(delays);
+    expect(await readFile(path, 'utf8')).toBe(`\ufeff${earlierFormat}`);
+  });
+
+  it('keeps the old file if a snapshot with fewer orders arrives during a rewrite', async () => {
+    await writeFile(path, earlierFormat);
+    const { machine, projection, order } = replica();
+    const empty = replica().machine.snapshot();
+    order('tux');
+    const { rewrite } = CsvCopy.prototype;
+    jest.spyOn(CsvCopy.prototype, 'rewrite').mockImplementation(function (this: CsvCopy, write) {
+      machine.restore(empty);
+      return rewrite.call(this, write);
+    });
+
+    await projection.onApplicationShutdown();
+
+    expect([await readdir(folder), await readFile(path, 'utf8')]).toEqual([['orders.csv'], earlierFormat]);
+  });
+});
+
 describe('the times in orders.csv', () => {
   const start = Date.parse('2027-01-04T02:31:00Z');
   let warnings: string[];
@@ -284,6 +343,22 @@ describe('the times in orders.csv', () => {
       expect(await change(before, after)).toBe(csvOf(after));
       expect([await archives(), warnings]).toEqual([[csvOf(before)], [expect.stringContaining('has times of orders')]]);
     });
+
+    it.each([
+      ['the last order', '01', '02'],
+      ['an earlier order', '012', '022'],
+      ['an order, and fewer orders', '012', '03'],
+      ['an order, and more orders', '01', '023'],
+      ['an order after one that only the ledger has a time for', '-12', '03'],
+      ['an order after one that only the file has a time for', '012', '-3'],
+      ['the orders around the last checkpoint', long('0'), '0'.padEnd(12_500, '2')],
+    ])('contradict a ledger with another time for %s, so the file is archived', async (_what, before, after) => {
+      expect(await change(before, after)).toBe(csvOf(after));
+      expect([await archives(), warnings]).toEqual([
+        [csvOf(before)],
+        [expect.stringContaining('has data that the log lacks')],
+      ]);
+    });
   });
 
   it.each(['-', '0-', '01', '-1'])('stay unchanged in a file that is ahead of a ledger with %s', async (times) => {
@@ -307,6 +382,7 @@ describe('the times in orders.csv', () => {
   it.each([
     ['another name', csvOf('-1', 'fox')],
     ['text in place of a time', csvOf('01').replace('2027-01-04 02:31', 'yesterday')],
+    ['the start of another time at the end of the file', csvOf('01').replace(/2027-01-04 02:32[^]*/, '2026-12')],
     ['a part of a time', csvOf('01').replace('2027-01-04 02:31', '2027')],
   ])('do not excuse %s, which archives the file', async (_, old) => {
     await writeFile(path, old);

@@ -1,0 +1,93 @@
+import { constants, type FileHandle, mkdir, open, rename, rm, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { nodeFileOps } from '@quorumkit/leader/internal';
+
+const retryDelayMs = 1_000;
+const rewriteDelayMsMax = 30_000;
+
+/**
+ * The file operations on a readable copy of a service's state, such as `orders.csv`. A file that replaces the copy gets
+ * the same permissions, because an operator may have restricted or granted access.
+ */
+export class CsvCopy {
+  /** The mode of the archived file, for the file that succeeds it. */
+  private archivedMode: number | undefined;
+  /** The number of consecutive rewrites that failed, and the error of the last one. */
+  private failedRewrites: { readonly count: number; readonly error: unknown } | undefined;
+
+  /** @param defaultMode - The mode of a file without a predecessor, before the umask applies. */
+  constructor(
+    readonly path: string,
+    private readonly defaultMode = 0o666,
+  ) {}
+
+  /** Opens the file for reading and writing at any position. A missing file is created, with its folder. */
+  async open(): Promise<FileHandle> {
+    await mkdir(dirname(this.path), { recursive: true });
+    const exists = (await modeOf(this.path)) !== undefined;
+    return exists ? open(this.path, 'r+') : this.create(this.path, this.archivedMode);
+  }
+
+  /** Renames the file, because it has data that would otherwise be lost. Resolves to a message for the log. */
+  async archive(cause = 'has data that the log lacks, as after a restore or a power failure'): Promise<string> {
+    const archive = this.path.replace(/(\.csv)?$/, `-${new Date().toISOString().replaceAll(':', '')}.csv`);
+    this.archivedMode = await modeOf(this.path);
+    await rename(this.path, archive);
+    return `${this.path} ${cause}. It was renamed to ${archive}, and is written again.`;
+  }
+
+  /**
+   * Replaces the file atomically. If that fails, the old file stays intact, and no temporary file remains.
+   *
+   * @param write - Writes the new content to an empty file. It resolves to `discard` to keep the old file.
+   */
+  async rewrite(write: (file: FileHandle) => Promise<'discard' | void>): Promise<void> {
+    const temporary = `${this.path}.tmp`;
+    try {
+      await rm(temporary, { force: true });
+      const file = await this.create(temporary, (await modeOf(this.path)) ?? this.archivedMode);
+      try {
+        if ((await write(file)) === 'discard') return;
+        await file.datasync();
+      } finally {
+        await file.close();
+      }
+      await nodeFileOps.rename(temporary, this.path);
+      await nodeFileOps.syncFolder(dirname(this.path));
+      this.failedRewrites = undefined;
+    } catch (error) {
+      this.failedRewrites = { count: (this.failedRewrites?.count ?? 0) + 1, error };
+      throw error;
+    } finally {
+      // A failure to clean up must not hide why the rewrite failed.
+      await rm(temporary, { force: true }).catch(() => undefined);
+    }
+  }
+
+  /**
+   * Returns how long to wait before repeating an update that failed with `error`. The delay doubles with each failed
+   * rewrite, because a rewrite that does not fit briefly fills the disk that the log needs.
+   */
+  retryDelayMsAfter(error: unknown): number {
+    const failed = this.failedRewrites;
+    if (failed === undefined || failed.error !== error) return retryDelayMs;
+    return Math.min(retryDelayMs * 2 ** (failed.count - 1), rewriteDelayMsMax);
+  }
+
+  private async create(path: string, mode: number | undefined): Promise<FileHandle> {
+    const file = await open(path, constants.O_RDWR | constants.O_CREAT, mode ?? this.defaultMode);
+    // Restore the permissions that the umask removed. Some file systems reject this, which is no reason not to write.
+    if (mode !== undefined) await file.chmod(mode).catch(() => undefined);
+    return file;
+  }
+}
+
+/** Resolves to the permission bits of a file, or to undefined if the file does not exist. */
+async function modeOf(path: string): Promise<number | undefined> {
+  try {
+    return (await stat(path)).mode & 0o777;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
