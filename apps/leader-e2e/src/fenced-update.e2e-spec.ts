@@ -11,7 +11,15 @@ let supplierPrice = async (_name: string) => 0;
 // example: fence-in-sql
 @Injectable()
 class Prices {
-  constructor(private readonly pool: Pool) {}
+  private readonly pool = new Pool({ connectionString: process.env.DATABASE_URL });
+
+  constructor() {
+    this.pool.on('error', (error) => console.error(error.message));
+  }
+
+  onApplicationShutdown() {
+    return this.pool.end();
+  }
 
   @LeaderCron('0 6 * * *', { name: 'reprice' })
   async reprice(fence: Fence) {
@@ -31,6 +39,7 @@ class Prices {
   const row = async () => (await pool.query('SELECT price, term::int FROM toys')).rows[0];
   beforeAll(async () => {
     server = await startPostgres();
+    process.env.DATABASE_URL = server.url;
     pool = new Pool({ connectionString: server.url });
     await pool.query("CREATE TABLE toys AS SELECT 'tux' AS name, 10 AS price");
     await pool.query('ALTER TABLE toys ADD term bigint NOT NULL DEFAULT 0');
@@ -43,7 +52,7 @@ class Prices {
   it('lets a leader write repeatedly, and fails its run once a newer leader has written the row', async () => {
     const module = await Test.createTestingModule({
       imports: [LeaderTestingModule.forGroups()],
-      providers: [Prices, { provide: Pool, useValue: pool }],
+      providers: [Prices],
     }).compile();
     await module.init();
     const reprice = async (price: () => Promise<number>) => {

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
-import { replaceOnce } from './fresh-application.js';
 import { exampleIn } from './readme-programs.js';
 import { RunningProgram } from './run.js';
 
@@ -66,9 +65,5 @@ export async function untilTrue(isTrue: () => Promise<boolean>): Promise<void> {
 }
 
 export function counterProgram(): string {
-  return onLoopback(exampleIn('docs/leader/state.md', 'counter'));
-}
-
-export function onLoopback(program: string): string {
-  return replaceOnce(program, ' ?? 3000)', " ?? 3000, '127.0.0.1')");
+  return exampleIn('docs/leader/state.md', 'counter');
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
-import { singleMemberSettings, counterProgram, expectCountSurvivesKill, onLoopback, untilTrue } from './counting.js';
+import { singleMemberSettings, counterProgram, expectCountSurvivesKill, untilTrue } from './counting.js';
 import { describeHostProcess } from './describe-host-process.js';
 import { describeBridge, describeRouteLibraries } from './describe-integrations.js';
 import { describeNest10 } from './describe-nest-10.js';
@@ -71,7 +71,7 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
       copyFixtures('both', join(application, 'src'));
       copyFixtures('nest12', join(application, 'src'));
       const examples = {
-        job: onLoopback(exampleIn('libs/leader/README.md', 'smallest')),
+        job: exampleIn('libs/leader/README.md', 'smallest'),
         counter: counterProgram(),
         instances: instancesProgram,
         nightly: exampleIn('docs/leader/jobs.md', 'nightly-report'),

@@ -70,7 +70,7 @@ async function program(): Promise<void> {
   // example: counter
   const app = await NestFactory.create(AppModule);
   app.enableShutdownHooks();
-  await app.listen(process.env.PORT ?? 3000);
+  await app.listen(process.env.PORT ?? 3000, '127.0.0.1');
   // end
 }
 

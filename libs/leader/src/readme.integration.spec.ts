@@ -26,7 +26,7 @@ async function program(): Promise<void> {
   // example: smallest
   const app = await NestFactory.create(AppModule);
   app.enableShutdownHooks();
-  await app.listen(process.env.PORT ?? 3000);
+  await app.listen(process.env.PORT ?? 3000, '127.0.0.1');
   // end
 }
 
