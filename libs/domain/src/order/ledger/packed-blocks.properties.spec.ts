@@ -136,7 +136,7 @@ describe.each<[string, Format<unknown>]>(Object.entries({ keys, orders, notes, t
           expect(accepted).toEqual([]);
         }),
         // Shrinking would read every prefix of thousands of further blocks.
-      { numRuns: 20, endOnFailure: true },
+        { numRuns: 20, endOnFailure: true },
       );
     });
 
