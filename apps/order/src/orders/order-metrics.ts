@@ -26,7 +26,11 @@ export class OrderMetrics {
       });
     };
     show('placed_orders', 'Orders in the applied state', () => ledger.orderCount);
-    show('open_intents', 'Orders that have no outcome yet', () => ledger.legacy.openCount);
+    show(
+      'open_intents',
+      'Orders without an outcome that an earlier release logged before their sale; orders in flight are not counted',
+      () => ledger.legacy.openCount,
+    );
     show('remembered_keys', 'Idempotency keys of completed orders that are still retained', () => ledger.keyCount);
     show(
       'remembered_key_bytes',
