@@ -15,8 +15,8 @@ import {
 import { type FakeCatalog, until } from '@toystore/domain/testing';
 import { ServiceAdapter } from '@toystore/service';
 import { AppModule } from '../app.module.js';
+import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
 import { orderConfig, readOrderConfig } from '../config/order.config.js';
-import { ORDER_LIMITS, type OrderLimits } from '../orders/domain.providers.js';
 
 /** The real `AppModule` as the leader of a group of one, with its log in memory and a catalog that the test controls. */
 export class OrderApp {

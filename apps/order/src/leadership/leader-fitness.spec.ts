@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { CatalogClient, emptySoldDigest } from '@toystore/contracts';
 import { MemoryTransport } from '@toystore/contracts/testing';
 import type { LogVersion } from '@toystore/domain/upgrade';
-import type { OrderLimits } from './domain.providers.js';
+import type { OrderLimits } from '../config/order-limits.js';
 import { LeaderFitness } from './leader-fitness.js';
 
 describe('LeaderFitness', () => {

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { FitToLead } from '@quorumkit/leader';
 import { CatalogClient } from '@toystore/contracts';
 import { LogVersion } from '@toystore/domain/upgrade';
-import { ORDER_LIMITS, type OrderLimits } from './domain.providers.js';
+import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
 
 /** A probe of the catalog continues for this many times its timeout, to distinguish a slow catalog from a lost one. */
 const lateFactor = 3;
