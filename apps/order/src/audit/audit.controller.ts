@@ -63,6 +63,7 @@ export class AuditController {
    * yet know what its predecessors have sold, so it counts those possible sales as one order.
    */
   private unrecordedCount(role: string): number {
-    return role === 'leader' && this.leadership.sales === undefined ? 1 : this.leadership.unrecordedCount;
+    const isNewlyElected = role === 'leader' && this.leadership.sales === undefined;
+    return isNewlyElected ? 1 : this.leadership.unrecordedCount;
   }
 }

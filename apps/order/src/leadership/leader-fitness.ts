@@ -4,8 +4,10 @@ import { CatalogClient } from '@toystore/contracts';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
 
-/** A probe of the catalog continues for this many times its timeout, to distinguish a slow catalog from a lost one. */
-const lateFactor = 3;
+/** A probe's deadline is this multiple of `probeTimeoutMs`, so that a slow catalog is not mistaken for a lost one. */
+const deadlineFactor = 3;
+/** A response is slow if it takes longer than `probeTimeoutMs` divided by this number. */
+const slowDivisor = 3;
 
 /**
  * The checks that decide whether this replica is fit to lead. A replica that cannot place orders leaves leadership to
@@ -13,7 +15,7 @@ const lateFactor = 3;
  */
 @Injectable()
 export class LeaderFitness {
-  /** Until this time, a recent slow response from the catalog passes the check, which cannot wait for the next one. */
+  /** Until this time (`performance.now()`), the catalog is known to be slow but reachable. */
   private slowUntil = -Infinity;
 
   constructor(
@@ -27,19 +29,29 @@ export class LeaderFitness {
     return this.logVersion.readiness.ready;
   }
 
+  /**
+   * A fitness check fails if it takes too long, but a slow catalog is no reason to give up leadership. After a slow
+   * response, this check therefore passes immediately, and its probe continues in the background.
+   */
   @FitToLead('orders')
-  catalogResponds(): Promise<boolean> {
+  async catalogResponds(): Promise<boolean> {
     const probe = this.probeCatalog();
-    return performance.now() < this.slowUntil ? Promise.race([probe, true]) : probe;
+    const isKnownSlow = performance.now() < this.slowUntil;
+    if (!isKnownSlow) return probe;
+    // A probe that throws does not extend `slowUntil`, so a lasting error fails a later check.
+    probe.catch(() => undefined);
+    return true;
   }
 
+  /** Returns whether the catalog responded, and records whether it was slow. */
   private async probeCatalog(): Promise<boolean> {
     const { probeTimeoutMs } = this.limits.catalogCalls;
-    const deadlineMs = lateFactor * probeTimeoutMs;
+    const deadlineMs = deadlineFactor * probeTimeoutMs;
     const sentAt = performance.now();
     const reply = await this.catalog.audit({ products: false, deadlineMs });
-    const isSlow = reply.kind === 'audit' && performance.now() - sentAt > probeTimeoutMs / lateFactor;
+    const hasResponded = reply.kind === 'audit';
+    const isSlow = hasResponded && performance.now() - sentAt > probeTimeoutMs / slowDivisor;
     this.slowUntil = isSlow ? performance.now() + deadlineMs : -Infinity;
-    return reply.kind === 'audit';
+    return hasResponded;
   }
 }

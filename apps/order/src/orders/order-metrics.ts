@@ -15,7 +15,7 @@ export class OrderMetrics {
     waiters: SettlementWaiters,
     reachability: CatalogReachability,
   ) {
-    const show = (name: string, help: string, read: () => number): void => {
+    const addGauge = (name: string, help: string, read: () => number): void => {
       new Gauge({
         name: `toystore_order_${name}`,
         help,
@@ -25,20 +25,20 @@ export class OrderMetrics {
         },
       });
     };
-    show('placed_orders', 'Orders in the applied state', () => ledger.orderCount);
-    show(
+    addGauge('placed_orders', 'Orders in the applied state', () => ledger.orderCount);
+    addGauge(
       'open_intents',
       'Orders without an outcome that an earlier release logged before their sale; orders in flight are not counted',
       () => ledger.legacy.openCount,
     );
-    show('remembered_keys', 'Idempotency keys of completed orders that are still retained', () => ledger.keyCount);
-    show(
+    addGauge('remembered_keys', 'Idempotency keys of completed orders that are still retained', () => ledger.keyCount);
+    addGauge(
       'remembered_key_bytes',
       'Memory used by retained idempotency keys, in bytes; KEY_MEMORY_MB sets the limit',
       () => ledger.keyBytes,
     );
-    show('requests_waiting', 'Requests that wait for the outcome of their order', () => waiters.count);
-    show('catalog_reachable', '1 unless this leader believes the catalog to be unreachable', () =>
+    addGauge('requests_waiting', 'Requests that wait for the outcome of their order', () => waiters.count);
+    addGauge('catalog_reachable', '1 unless this leader believes the catalog to be unreachable', () =>
       reachability.isReachable ? 1 : 0,
     );
   }

@@ -4,12 +4,16 @@ import { withMethods } from './with-methods.js';
 
 type Listener = Pick<Observer, 'notice'>;
 
-/** Wraps a replica's log store and transport so that `observer` is notified of its writes and Raft messages. */
-export function observedPorts(replica: string, observer: Listener, given: PortDecorators = {}): PortDecorators {
+/**
+ * Wraps a replica's log store and transport so that `observer` is notified of its writes and Raft messages.
+ *
+ * @param inner decorators to apply first, such as those of fault injection
+ */
+export function observedPorts(replica: string, observer: Listener, inner: PortDecorators = {}): PortDecorators {
   return {
-    ...given,
-    store: (real) => observedStore(given.store?.(real) ?? real, observer),
-    transport: (real) => observedTransport(given.transport?.(real) ?? real, observer, replica),
+    ...inner,
+    store: (real) => observedStore(inner.store?.(real) ?? real, observer),
+    transport: (real) => observedTransport(inner.transport?.(real) ?? real, observer, replica),
   };
 }
 
