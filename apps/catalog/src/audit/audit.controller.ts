@@ -19,7 +19,7 @@ export class AuditController {
   /** The order leader probes the catalog every second with `products=false`, whose cost does not grow with the stock. */
   @Get()
   audit(@Query('products') products: unknown): CatalogAudit {
-    return this.auditForEpoch(requireEpoch(this.epoch), products === 'false' ? [] : this.products());
+    return this.summarize(requireEpoch(this.epoch), products === 'false' ? [] : this.products());
   }
 
   /**
@@ -28,7 +28,7 @@ export class AuditController {
    */
   @Get('copy')
   copy(): CatalogAudit {
-    return this.auditForEpoch(this.epoch.current ?? 0, this.products());
+    return this.summarize(this.epoch.current ?? 0, this.products());
   }
 
   /** Exports the complete state of the replicated catalog, from which another toy store can be started. */
@@ -42,7 +42,10 @@ export class AuditController {
   @Post('capture')
   @HttpCode(204)
   capture(@Query('id') id: string): void {
-    this.captures.add(id, () => encodeCapture({ audit: this.audit('true'), state: this.state() }));
+    this.captures.add(id, () => {
+      const audit = this.summarize(requireEpoch(this.epoch), this.products());
+      return encodeCapture({ audit, state: this.state() });
+    });
   }
 
   /** Removes a capture, and responds with it. */
@@ -61,7 +64,7 @@ export class AuditController {
   }
 
   /** This method and its callers are synchronous, so that all figures describe the same moment. */
-  private auditForEpoch(epoch: number, products: ProductAudit[]): CatalogAudit {
+  private summarize(epoch: number, products: ProductAudit[]): CatalogAudit {
     const { ledger } = this.machine;
     return {
       epoch,

@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import { StockModule } from '../stock/stock.module.js';
 import { AuditController } from './audit.controller.js';
 import { KnownFrontends } from './known-frontends.js';
+import { observeSubscriptions } from './observe-subscriptions.js';
 import { SettingsController } from './settings.controller.js';
 
 /** Serves the stock figures, state and settings that the operator commands `status`, `verify` and `export` read. */
@@ -16,6 +17,6 @@ export class AuditModule implements NestModule {
 
   /** Nest calls this method before it registers any route. */
   configure(): void {
-    this.frontends.observe(this.adapterHost.httpAdapter.getInstance<FastifyInstance>());
+    observeSubscriptions(this.adapterHost.httpAdapter.getInstance<FastifyInstance>(), this.frontends);
   }
 }

@@ -14,7 +14,7 @@ import { SalesService } from './sales.service.js';
 
 /**
  * The routes through which the order leader debits the stock, over HTTP or a persistent stream. It first opens a sales
- * session for its Raft term, which fences off earlier leaders.
+ * session for its Raft term, which fences off earlier leaders. The field `till` is the id of that session.
  */
 @Controller()
 export class SalesController {

@@ -29,7 +29,10 @@ export class SalesService {
     private readonly logVersion: LogVersion,
   ) {}
 
-  /** Allows the order service's leader of Raft term `term` to deduct stock, and fences off earlier leaders. */
+  /**
+   * Allows the order service's leader of Raft term `term` to deduct stock, and fences off earlier leaders. Messages and
+   * results call the session a `till`.
+   */
   async openSession(term: number): Promise<Extract<OpenedSession, { kind: 'till' }>> {
     const opened = await this.write('The session is not open yet', () => this.takeSales.openSession(term));
     if (opened.kind === 'fenced') throw this.fenced(opened.term, term);

@@ -21,6 +21,7 @@ const listsPendingMax = 8;
 @Injectable()
 export class ToyListParser {
   private pendingCount = 0;
+  /** The end of the queue: it resolves when the list that was queued last has been parsed, or has failed. */
   private lastParse: Promise<unknown> = Promise.resolve();
 
   /**
