@@ -102,3 +102,11 @@ it('the catalog returns the same responses over a persistent stream connection a
   }
   expect(await catalog.quantityOf('tux')).toBe(6);
 });
+
+it('the catalog reports the cost of a sale, also in the next session, to a caller without Log-Version', async () => {
+  const sold = await byHttp('/sales', bodies['/sales']);
+  const reopened = await byHttp('/tills', { term: 4 });
+
+  expect(sold.body['results']).toEqual([{ outcome: 'sold', costCents: 1998 }]);
+  expect(reopened.body['open']).toMatchObject([{ key: 'a', outcome: 'sold', costCents: 1998 }]);
+});
