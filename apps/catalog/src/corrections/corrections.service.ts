@@ -45,8 +45,9 @@ export class CorrectionsService {
       });
     if (outcome.kind !== 'corrected') throw this.problemOf(outcome, request);
     this.logger.log(describeCorrection(correction, outcome));
-    const { before, after, replayed, first } = outcome;
-    return { before, ...(after && { after }), replayed, endedRollback: first };
+    // The first correction of its kind raises the log's version, which ends the option to roll back to older releases.
+    const { before, after, replayed, first: endedRollback } = outcome;
+    return { before, ...(after && { after }), replayed, endedRollback };
   }
 
   private problemOf(

@@ -8,6 +8,12 @@ import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 /** The size of the HTTP pool to each frontend. Invalidations use it while no multiplexed connection is open. */
 const connections = 8;
 
+/**
+ * Every sale waits until the frontends acknowledge its invalidation. All calls therefore use the persistent stream, and
+ * none waits to be batched with others.
+ */
+const stream = { takes: () => true, sendsAtOnce: true };
+
 /** Provides the `CachePublisher`, which grants leases to the frontends' caches and invalidates them with DELETE. */
 @Module({
   imports: [
@@ -32,9 +38,8 @@ function publisherOptions(
     mode: invalidationMode,
     auth: authenticator.calling,
     metrics,
-    // Every sale waits until the frontends acknowledge its invalidation, so send those on a persistent connection.
+    // Replaces the publisher's own HTTP client, `defaultCaller`, which is unused but must still be closed.
     openCaller: ({ id, callbackUrl }, defaultCaller) => {
-      const stream = { takes: () => true, sendsAtOnce: true };
       const frontend = peers.open({ id, url: callbackUrl }, { connections, stream });
       return {
         call: ({ method, path, headers, timeoutMs }) =>

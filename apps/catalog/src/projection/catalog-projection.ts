@@ -70,7 +70,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     return this.health.check({ lagMax: 0 }).every(({ ready, hasQuorum }) => ready && hasQuorum);
   }
 
-  /** Resolves to undefined if the index is unknown, as for the file of an earlier release. */
+  /** Resolves to the log index of the file's state: 0 without a file, and undefined for that of an earlier release. */
   private async readIndex(): Promise<number | undefined> {
     if (!existsSync(this.path)) return 0;
     const text = await readFile(`${this.path}.index`, 'utf8').catch(() => '');
@@ -83,9 +83,10 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     const { ledger } = this.machine;
     try {
       const writtenIndex = await this.readIndex();
-      const isFileAhead = writtenIndex !== undefined && writtenIndex > ledger.sequence;
-      if ((isFileAhead || writtenIndex === undefined) && !this.hasCaughtUp) return;
-      if (isFileAhead) this.logger.warn(await this.csv.archive());
+      const mayFileBeNewer = writtenIndex === undefined || writtenIndex > ledger.sequence;
+      if (mayFileBeNewer && !this.hasCaughtUp) return;
+      // A file that is newer even than the whole log belongs to another log, such as the one before a restore.
+      if (mayFileBeNewer && writtenIndex !== undefined) this.logger.warn(await this.csv.archive());
       this.isStale = false;
       const index = ledger.sequence;
       const text = await catalogCsv(ledger.list());

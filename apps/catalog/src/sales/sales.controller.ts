@@ -20,12 +20,16 @@ import { SalesService } from './sales.service.js';
 export class SalesController {
   constructor(private readonly sales: SalesService) {}
 
+  /**
+   * The response lists the sales that an earlier leader may not have recorded in the order log, as `open`. Their
+   * numbers start at `first`.
+   */
   @Post(catalogRoutes.sessions)
   @HttpCode(200)
   async open(@Body() { term }: SessionRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<SessionView> {
-    const { till, first, open, version } = await this.sales.openSession(term);
+    const { till, first, open: openSales, version } = await this.sales.openSession(term);
     void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
-    return { till, first, open: [...open] };
+    return { till, first, open: [...openSales] };
   }
 
   @Post(catalogRoutes.sales)

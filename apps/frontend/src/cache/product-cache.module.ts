@@ -25,8 +25,9 @@ const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
 });
 
 /**
- * The products' LRU cache. Exports `CoherentCache`, `CacheInterceptor` and, over the same entries, `CACHE_MANAGER`. It
- * stores only values that carry a catalog version, so other features register a cache of their own.
+ * The products' LRU cache. Exports `CoherentCache` and `CacheInterceptor`. It also exports `CACHE_MANAGER`, whose
+ * values are in a separate scope of this cache, so the catalog invalidates them too. The cache stores only values that
+ * carry a catalog version, so other features register a cache of their own.
  */
 @Module({
   imports: [

@@ -14,13 +14,15 @@ interface DescribedHeader {
 
 const productReads = ['GET /products', 'GET /products/{name}'];
 const isOkOrNotModified = (status: number): boolean => status === 200 || status === 304;
+/** 413 and 415 are sent before the handler reads the key. 502 comes from an error that does not carry the key. */
+const statusesWithoutKey = [413, 415, 502];
 
 /** The API's response headers. Headers that every HTTP server sends are omitted. */
 const responseHeaders: Readonly<Record<string, DescribedHeader>> = {
   'Idempotency-Key': {
     description: 'The idempotency key of the order. Send the same key to retry the order safely.',
     type: 'string',
-    isIn: (operation, status) => operation === 'POST /orders' && ![413, 415, 502].includes(status),
+    isIn: (operation, status) => operation === 'POST /orders' && !statusesWithoutKey.includes(status),
   },
   'Idempotency-Replayed': {
     description: '`true` if this response repeats the result of an earlier request with the same key',

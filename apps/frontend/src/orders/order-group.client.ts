@@ -25,9 +25,9 @@ const connections = 64;
 const replicasMax = 16;
 
 /**
- * The clients for the order replicas. They have dedicated keep-alive connections, so that a cache invalidation never
- * waits behind an order. The addresses come from `LeaderDirectory`, which tracks the current members, rather than from
- * the configuration, because the leader may have joined the group after this process started.
+ * The clients for the order replicas, each with its own keep-alive connections. The addresses come from
+ * `LeaderDirectory`, which tracks the current members, rather than from the configuration, because the leader may have
+ * joined the group after this process started.
  */
 @Injectable()
 export class OrderGroupClient implements OrderGroup, OnApplicationShutdown {

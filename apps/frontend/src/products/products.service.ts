@@ -46,6 +46,7 @@ export class ProductsService {
         return versioned({ data: productView(response.stock) }, response.stock);
       case 'absent':
         if (response.similar === undefined) return absent(response);
+        // A cached `absent` has no value, so it cannot carry a suggestion. That has a cache entry of its own.
         await this.suggestions.remember(name, response.similar, response);
         throw unknownProduct(name, response.similar);
       case 'unavailable':

@@ -4,11 +4,6 @@ import { CatalogClient } from '@toystore/contracts';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
 
-/** A probe's deadline is this multiple of `probeTimeoutMs`, so that a slow catalog is not mistaken for a lost one. */
-const deadlineFactor = 3;
-/** A response is slow if it takes longer than `probeTimeoutMs` divided by this number. */
-const slowDivisor = 3;
-
 /**
  * The checks that decide whether this replica is fit to lead. A replica that cannot place orders leaves leadership to
  * one that can.
@@ -30,8 +25,8 @@ export class LeaderFitness {
   }
 
   /**
-   * A fitness check fails if it takes too long, but a slow catalog is no reason to give up leadership. After a slow
-   * response, this check therefore passes immediately, and its probe continues in the background.
+   * `LeaderModule` fails a check that takes more than a second, but a slow catalog is no reason to give up leadership.
+   * After a slow response, this check therefore passes immediately, and its probe continues in the background.
    */
   @FitToLead('orders')
   async catalogResponds(): Promise<boolean> {
@@ -46,11 +41,14 @@ export class LeaderFitness {
   /** Returns whether the catalog responded, and records whether it was slow. */
   private async probeCatalog(): Promise<boolean> {
     const { probeTimeoutMs } = this.limits.catalogCalls;
-    const deadlineMs = deadlineFactor * probeTimeoutMs;
+    // An ordinary probe times out after a second by default. This one waits longer, to tell a slow catalog from a lost
+    // one, and counts a response as slow well before it would fail the check.
+    const deadlineMs = 3 * probeTimeoutMs;
+    const slowAfterMs = probeTimeoutMs / 3;
     const sentAt = performance.now();
     const reply = await this.catalog.audit({ products: false, deadlineMs });
     const hasResponded = reply.kind === 'audit';
-    const isSlow = hasResponded && performance.now() - sentAt > probeTimeoutMs / slowDivisor;
+    const isSlow = hasResponded && performance.now() - sentAt > slowAfterMs;
     this.slowUntil = isSlow ? performance.now() + deadlineMs : -Infinity;
     return hasResponded;
   }

@@ -9,7 +9,10 @@ export interface CsvCheckpoint {
   readonly orders: number;
   /** The size of the header and the rows of those orders. */
   readonly bytes: number;
-  /** The ledger's `timesCoverage` of those orders. Earlier releases omit it, and write no times. */
+  /**
+   * A digest of which of those orders had a time. If the ledger's digest differs later, a snapshot has added or removed
+   * times, and the checkpoint is invalid. Earlier releases omit the digest, and write no times.
+   */
   readonly times?: string;
 }
 

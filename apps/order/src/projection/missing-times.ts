@@ -13,7 +13,7 @@ const startOfTime = /^[\d :-]*$/;
 
 /**
  * Compares the rows of a file with orders, and accepts a time that only one side has. The file may end before or inside
- * any of the rows.
+ * any of the rows. Call this only after an exact comparison has failed, so that one side must lack a time.
  *
  * @param readRows - Reads the file from the row of the first order.
  * @returns The side that lacks times, and the size of the compared rows in the file. Undefined if there is any other
@@ -28,15 +28,15 @@ export async function compareAllowingMissingTimes(
   const rows = orders.map((order) => splitAtTime(order, columns));
   const bytesMax = rows.reduce((sum, { before, after }) => sum + Buffer.byteLength(before + after) + timeLength, 0);
   const file = new RowReader(await readRows(bytesMax));
-  let missingTimes: MissingTimes = 'inFile';
+  let hasTimeOnlyInFile = false;
   for (const { before, time, after } of rows) {
     if (!file.accept(before)) return undefined;
     const timeInFile = file.readTime();
     if (time !== '' && !time.startsWith(timeInFile)) return undefined;
-    if (time === '' && timeInFile.length === timeLength) missingTimes = 'inLedger';
+    if (time === '' && timeInFile.length === timeLength) hasTimeOnlyInFile = true;
     if (!file.accept(after)) return undefined;
   }
-  return { missingTimes, bytes: file.bytesRead };
+  return { missingTimes: hasTimeOnlyInFile ? 'inLedger' : 'inFile', bytes: file.bytesRead };
 }
 
 /** Splits `0,tux,1,2027-01-04 02:31\n` into `0,tux,1,`, the time and `\n`. A missing time is an empty string. */

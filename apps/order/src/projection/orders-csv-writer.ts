@@ -28,7 +28,7 @@ export class OrdersCsvWriter {
   ) {}
 
   get isUpToDate(): boolean {
-    return this.rows?.reachEndOfLedger === true && !this.isLedgerReplaced;
+    return this.rows?.isAtEndOfLedger === true && !this.isLedgerReplaced;
   }
 
   /** Makes the writer verify the file again, because a snapshot can have fewer orders, or other times. */
@@ -41,9 +41,9 @@ export class OrdersCsvWriter {
     for (;;) {
       const rows = this.rows ?? (await this.open());
       if (this.isLedgerReplaced) await this.close();
-      else if (rows.reachEndOfFile && rows.missingTimes === 'inLedger') await this.archive(lostTimes);
-      else if (rows.reachEndOfFile && this.needsRewrite(rows)) await this.rewrite(rows.count);
-      else if (rows.reachEndOfLedger) return;
+      else if (rows.isAtEndOfFile && rows.missingTimes === 'inLedger') await this.archive(lostTimes);
+      else if (rows.isAtEndOfFile && this.needsRewrite(rows)) await this.rewrite(rows.count);
+      else if (rows.isAtEndOfLedger) return;
       else await this.extendOrArchive(rows);
     }
   }

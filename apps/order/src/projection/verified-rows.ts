@@ -40,11 +40,11 @@ export class VerifiedRows {
     }
   }
 
-  get reachEndOfFile(): boolean {
+  get isAtEndOfFile(): boolean {
     return this.isHeaderVerified && !this.file.hasUnverifiedBytes;
   }
 
-  get reachEndOfLedger(): boolean {
+  get isAtEndOfLedger(): boolean {
     return this.isHeaderVerified && this.count >= this.ledger.orderCount;
   }
 
@@ -55,6 +55,7 @@ export class VerifiedRows {
 
     const columns = columnsIn(this.header);
     const orders = ledger.ordersFrom(this.count, rowsPerWriteMax);
+    // A digest of which orders have a time. It is read together with them, because a snapshot may arrive meanwhile.
     const timesCoverage = ledger.timesCoverage(this.count + orders.length);
     if (!(await file.verifyOrAppend(csvRows(orders, columns)))) {
       const match = await compareAllowingMissingTimes((bytesMax) => file.readUnverified(bytesMax), orders, columns);
@@ -85,7 +86,8 @@ export class VerifiedRows {
     const latest = checkpoints.at(-1);
     if (latest === undefined) return;
     const columns = columnsIn(this.header);
-    if (columns.includes('time') && latest.times !== ledger.timesCoverage(latest.orders)) return;
+    const haveTimesChanged = columns.includes('time') && latest.times !== ledger.timesCoverage(latest.orders);
+    if (haveTimesChanged) return;
     const first = Math.max(0, latest.orders - rowsPerWriteMax);
     const lastRows = csvRows(ledger.ordersFrom(first, latest.orders - first), columns);
     if (!(await file.hasTextBefore(latest.bytes, lastRows))) return;
