@@ -17,6 +17,7 @@ let folder: string;
 let ports: number[];
 const at = (path: string) => join(folder, path);
 const processes = () => processesWith(`TMPDIR=${at('tmp')}`);
+const isStopped = (pid?: number) => /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'own-store-spec-'));
@@ -113,13 +114,12 @@ describe('own-store', () => {
     ['quiet-sale', 'sale-invalidation', 'stock of 100 after the sale of 1'],
     ['late-fill', 'concurrent-invalidation', 'after the sale of'],
     ['rare-race', 'concurrent-invalidation', 'in round'],
+    ['late-fill-after-pause', 'concurrent-invalidation', 'in round'],
+    ['rare-race orders-time-out reads-time-out', 'concurrent-invalidation', 'in round'],
     ['quiet-restock', 'restock-invalidation', 'still showed 0'],
     ['no-failover', 'failover', 'Replica 2 was killed'],
     ['no-replication', 'replication', 'was not found'],
     ['replicates-latest', 'replication', 'was not found'],
-    ['no-catch-up', 'catch-up', 'Two orders received the number'],
-    ['recovers-oldest', 'catch-up', 'was not found'],
-    ['recovers-newest', 'catch-up', 'was not found'],
     ['no-disk', 'restart', 'Two orders received the number'],
     ['ten-orders', 'load', 'valid-responses'],
   ])('finds the bug %s with the check %s', async (bug, name, detail) => {
@@ -127,6 +127,21 @@ describe('own-store', () => {
       exitCode: 1,
       others: [{ name, result: 'failed', detail: expect.stringContaining(detail) }],
     });
+  });
+
+  it.each([
+    ['no-catch-up', /Two orders received the number (\d+)/, 2],
+    ['recovers-oldest', /order (\d+) was not found/, 1],
+    ['recovers-newest', /order (\d+) was not found/, 1],
+  ])('finds the bug %s with the check catch-up, and shows the order and the kills', async (bug, failure, requests) => {
+    const { exitCode, others } = await grade(studentStore(bug), '--check', 'catch-up', '--timeout', '8');
+
+    expect({ exitCode, others }).toMatchObject({ exitCode: 1, others: [{ detail: expect.stringMatching(failure) }] });
+    const [{ detail, evidence }] = others as [CheckResult];
+    const isRequest = (line: string) => line.includes(`"order_number": ${failure.exec(detail)?.[1]}}`);
+    expect(evidence.filter(isRequest).length).toBeGreaterThanOrEqual(requests);
+    expect(evidence).toEqual(expect.arrayContaining(['Replica 1 is killed.', 'Replica 2 is killed.']));
+    expect(evidence.filter((line) => line.startsWith('POST /orders')).length).toBeLessThan(20);
   });
 
   it.each([
@@ -143,6 +158,8 @@ describe('own-store', () => {
     ['stocks small-stock', 'catch-up'],
     ['tops-up', 'concurrent-invalidation'],
     ['refill-below-20', 'concurrent-invalidation'],
+    ['orders-time-out', 'concurrent-invalidation'],
+    ['reads-time-out', 'concurrent-invalidation'],
     ['refill-below-5', 'overselling'],
     ['refill-below-20', 'overselling'],
     ['small-stock refill-below-3', 'overselling'],
@@ -266,4 +283,25 @@ describe('own-store', () => {
       await untilNoProcess();
     },
   );
+
+  it.each(['SIGINT', 'SIGTERM', 'SIGKILL'] as const)('leaves no paused process after %s', async (signal) => {
+    const store = studentStore();
+    const checker = start(
+      { ...store, catalog: `setsid ${store.catalog} & wait` },
+      '--check',
+      'concurrent-invalidation',
+    );
+    // The checker is stopped for each look, so that it cannot end the pause before it receives the signal.
+    while (checker.kill('SIGSTOP')) {
+      while (checker.exitCode === null && !isStopped(checker.pid)) await sleep(1);
+      if (processes().some((pid) => pid !== checker.pid && isListening(pid) && isStopped(pid))) break;
+      checker.kill('SIGCONT');
+      await sleep(50);
+    }
+
+    expect(checker.kill(signal)).toBe(true);
+    checker.kill('SIGCONT');
+
+    await untilNoProcess();
+  });
 });

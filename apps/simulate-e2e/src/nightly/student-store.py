@@ -5,6 +5,7 @@ ROLE is a position in the comma-separated PORTS: 0 is the frontend, 1 the catalo
 
 import json
 import os
+import signal
 import sys
 import threading
 import time
@@ -41,15 +42,24 @@ def error(code):
 class Catalog:
     def __init__(self):
         self.stock = dict.fromkeys(["ball", "drum", "kite", "robot", "train"], 8 if "small-stock" in OPTIONS else 100)
+        self.sales = 0
         if "one-item" in OPTIONS:
             self.stock = {"ball": self.stock["ball"]}
         if not TRADES and "no-restock" not in OPTIONS:
             threading.Thread(target=self.restock, daemon=True).start()
+        # The options that react to a pause use this time, because a slow response may also come from a busy machine.
+        self.resumed_at = 0
+        signal.signal(signal.SIGCONT, lambda *_: setattr(self, "resumed_at", time.monotonic()))
+
+    def was_paused_since(self, moment):
+        return self.resumed_at > moment
 
     def restock(self):
         while True:
             time.sleep(10)
-            for name in [name for name, stock in self.stock.items() if stock == 0 or "tops-up" in OPTIONS]:
+            # concurrent-invalidation allows a top-up only after its first 20 rounds, which end with the 41st sale.
+            tops_up = "tops-up" in OPTIONS and self.sales > 41
+            for name in [name for name, stock in self.stock.items() if stock == 0 or tops_up]:
                 with lock:
                     self.stock[name] = 100
                 if "quiet-restock" not in OPTIONS:
@@ -67,11 +77,17 @@ class Catalog:
                 return False
             time.sleep(0.5 if races and "long-race" in OPTIONS else 0.01)
             self.stock[name] -= quantity
+            self.sales += 1
             if self.stock[name] < next((int(option[13:]) for option in OPTIONS if "refill-below-" in option), -999):
                 self.stock[name] = 100
         if "quiet-sale" not in OPTIONS:
             call(FRONTEND, "invalidate", name)
         return True
+
+    def give_back(self, name, quantity):
+        with lock:
+            self.stock[name] += quantity
+        call(FRONTEND, "invalidate", name)
 
 
 class Replica:
@@ -79,6 +95,7 @@ class Replica:
         self.file, self.orders = f"replica-{ROLE}.jsonl", {}
         self.peers = [peer for peer in REPLICAS if peer != ROLE]
         self.latest, self.has_repeated = None, False
+        self.abandoned, self.recovers_at = [], 0
         self.meet_peers()
         if os.path.exists(self.file) and "no-disk" not in OPTIONS:
             with open(self.file) as lines:
@@ -129,8 +146,18 @@ class Replica:
                 return error(503)
             time.sleep(0.2)
             busy.release()
+        sent_at = time.monotonic()
+        if sent_at < self.recovers_at:
+            return error(503)
+        while self.abandoned:
+            call(CATALOG, "give_back", *self.abandoned.pop())
         if ("ten-orders" in OPTIONS and len(self.orders) >= 10) or not call(CATALOG, "sell", name, quantity):
             return error(409)
+        if "orders-time-out" in OPTIONS and call(CATALOG, "was_paused_since", sent_at):
+            # The replica rejects orders for a moment, and undoes this sale before the next one.
+            self.abandoned.append((name, quantity))
+            self.recovers_at = time.monotonic() + 0.5
+            return error(504)
         with lock:
             order = {"number": number or max(self.orders, default=0) + 1, "name": name, "quantity": quantity}
             if "repeats-a-number" in OPTIONS and order["number"] == 30 and not self.has_repeated:
@@ -148,6 +175,7 @@ class Frontend:
     def __init__(self):
         self.cache, self.versions, self.reads, self.leader = {}, Counter(), Counter(), REPLICAS[1]
         self.capacity = 0 if "no-cache" in OPTIONS else 99 if "large-cache" in OPTIONS else 4
+        self.recovers_at = 0
         self.numbers = count(1) if "frontend-numbers" in OPTIONS else repeat(None)
         if "elects-once" in OPTIONS and not all(call(replica, "is_warm") for replica in REPLICAS):
             sys.exit("No leader was found.")
@@ -173,10 +201,17 @@ class Frontend:
                 if "fifo" not in OPTIONS:
                     self.cache[name] = self.cache.pop(name)
                 return self.cache[name]
+        sent_at = time.monotonic()
+        if sent_at < self.recovers_at:
+            return error(503)
         response = call(CATALOG, "read", name) or error(503)
-        time.sleep(0.1 if "late-fill" in OPTIONS else 0)
+        if "reads-time-out" in OPTIONS and call(CATALOG, "was_paused_since", sent_at):
+            self.recovers_at = time.monotonic() + 1
+            return error(504)
+        is_late = "late-fill" in OPTIONS or ("late-fill-after-pause" in OPTIONS and call(CATALOG, "was_paused_since", sent_at))
+        time.sleep(0.1 if is_late else 0)
         with lock:
-            if "data" in response and self.capacity and (version == self.versions[name] or "late-fill" in OPTIONS):
+            if "data" in response and self.capacity and (version == self.versions[name] or is_late):
                 if len(self.cache) == self.capacity and name not in self.cache:
                     del self.cache[min(self.cache, key=self.reads.get) if "lfu" in OPTIONS else next(iter(self.cache))]
                 self.cache[name] = response

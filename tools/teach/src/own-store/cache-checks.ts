@@ -3,8 +3,8 @@ import { Failed, NotChecked, type Trial } from './trial.js';
 
 /** How long each attempt waits for a hit. One miss proves nothing: the machine may be busy, or a lease may have ended. */
 const patiencesMs = [250, 500, 1000, 2000];
-/** SIGSTOP does not stop all threads of a process simultaneously. */
-const stopMs = 20;
+/** The time that a resumed catalog has to renew leases. */
+const resumeMs = 20;
 
 export async function cache(trial: Trial): Promise<string> {
   const [name] = trial.file.items;
@@ -50,7 +50,7 @@ async function cachedAfter(
   for (const patienceMs of patiencesMs) {
     // The previous pause may have ended a lease, without which nothing is cached.
     await cache(trial);
-    trial.events.length = 0;
+    trial.events.clear();
     trial.log('The cache still contains items from earlier reads, which are not shown.');
     for (const name of reads) await trial.stockOf(name);
     let hits = 0;
@@ -62,14 +62,12 @@ async function cachedAfter(
 }
 
 async function isHit(trial: Trial, name: string, patienceMs: number): Promise<boolean> {
-  trial.catalog.signal('SIGSTOP');
-  trial.log('The catalog is paused.');
-  await sleep(stopMs);
-  const read = trial.read(name);
-  const result = await Promise.race([read, sleep(patienceMs, undefined, { ref: false })]);
-  trial.catalog.signal('SIGCONT');
-  trial.log(`The catalog is resumed. ${name} was a ${result?.kind === 'product' ? 'hit' : 'miss'}.`);
-  // A miss fills the cache, which must not happen during the next reads. The catalog also needs time to renew leases.
-  await Promise.all([read, sleep(stopMs)]);
+  const { read, result } = await trial.whileCatalogIsPaused(async () => {
+    const read = trial.read(name);
+    return { read, result: await Promise.race([read, sleep(patienceMs, undefined, { ref: false })]) };
+  });
+  trial.log(`${name} was a ${result?.kind === 'product' ? 'hit' : 'miss'}.`);
+  // A miss fills the cache, which must not happen during the next reads.
+  await Promise.all([read, sleep(resumeMs)]);
   return result?.kind === 'product';
 }

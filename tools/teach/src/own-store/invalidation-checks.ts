@@ -1,12 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cache } from './cache-checks.js';
 import { restockIntervalMs, sellOut, stockToLeave } from './stock-checks.js';
+import { ordersPerRound, StockHistory } from './stock-history.js';
 import { Failed, NotChecked, type Trial } from './trial.js';
 
 /** How long an invalidation may take after a restock, which no response acknowledges. */
 const graceMs = 2000;
 const roundsMax = 200;
 const addedRoundsMs = 30_000;
+const pauseMs = 40;
+/** Pauses end after this many have caused errors, because recoveries use up the time and unknown orders hide stale reads. */
+const disruptionsMax = 3;
+const recoveryPollMs = 1000;
 
 /** One round: sales of one unit in a row, while this many clients read the item. */
 interface Round {
@@ -15,7 +20,15 @@ interface Round {
 }
 
 /** Of two sales in a row, the first causes the misses that overlap the second. */
-const race: Round = { sales: 2, readers: 3 };
+const race: Round = { sales: ordersPerRound, readers: 3 };
+
+interface Outcome {
+  readonly orders: number;
+  /** The orders that were acknowledged. */
+  readonly sales: number;
+  /** Whether a request that was sent during a pause has failed. */
+  readonly isDisrupted?: boolean;
+}
 
 /** What the rounds on one item have done, and the item's stock before them. */
 interface Series {
@@ -42,7 +55,7 @@ async function sellAndRead(trial: Trial, roundsWanted: number, round: Round): Pr
   const rounds = Math.min(roundsWanted, Math.floor((stock - 1) / round.sales));
   let sales = 0;
   for (let count = 0; count < rounds; count++) {
-    sales += await sellDuringReads(trial, name, round);
+    sales += (await sellDuringReads(trial, name, round)).sales;
     const shown = await trial.stockOf(name);
     if (shown > stock - sales)
       throw new Failed(`${name} shows a stock of ${shown} after the sale of ${sales} of ${stock}.`);
@@ -52,37 +65,66 @@ async function sellAndRead(trial: Trial, roundsWanted: number, round: Round): Pr
 }
 
 /**
- * Adds rounds on all items, and returns the total. They take long enough to meet a store that tops its items up. After
- * a top-up, a read shows at least the full stock less one round's sales, so only a lower stock can be proved stale.
+ * Adds rounds on all items, and returns the total. Every second one pauses the catalog. Unlike the first rounds, they
+ * allow for a store that tops its items up, so they may take long and wait for a recovery.
  */
 async function continueRace(trial: Trial, first: Series): Promise<number> {
   const endAt = performance.now() + addedRoundsMs;
   let { rounds } = first;
+  let disruptions = 0;
+  let recoverBy = 0;
   const isOver = (): boolean => rounds >= roundsMax || performance.now() >= endAt;
   for (const name of trial.file.items) {
     if (isOver()) break;
     const result = await trial.read(name);
     if (result?.kind !== 'product') continue;
-    let stock = result.product.quantity;
-    let full = name === first.name ? Math.max(first.stock, stock) : stock;
-    while (!isOver() && stock - race.sales >= stockToLeave(full)) {
-      const sales = await sellDuringReads(trial, name, race);
-      if (sales === 0) break;
+    const { quantity } = result.product;
+    const history =
+      name === first.name
+        ? new StockHistory(quantity, Math.max(first.stock, quantity), first.rounds * race.sales - first.sales)
+        : new StockHistory(quantity, quantity);
+    // An item's first round cannot prove a read stale, because its stock is still full.
+    for (let count = 0; !isOver() && history.stock - race.sales >= stockToLeave(history.full); count++) {
+      const pauses = count % 2 === 1 && disruptions < disruptionsMax;
+      const outcome = await (pauses ? sellDuringPause(trial, name) : sellDuringReads(trial, name, race));
+      history.addRound(outcome);
+      if (outcome.sales === 0) {
+        // One failed order is no reason to give the item up.
+        if (pauses) continue;
+        if (performance.now() >= recoverBy) break;
+        await sleep(recoveryPollMs);
+        continue;
+      }
+      if (outcome.isDisrupted) {
+        disruptions++;
+        recoverBy = performance.now() + trial.timeoutMs;
+      }
       rounds++;
       const shown = await trial.stockOf(name);
-      if (shown > stock - sales && shown <= stock && shown < full - race.sales)
+      if (history.isStale(shown))
         throw new Failed(
-          `${name} shows a stock of ${shown} after the sale of ${sales} of ${stock}, in round ${rounds}.`,
+          `${name} shows a stock of ${shown} after the sale of ${history.sales} of ${history.stock}, in round ${rounds}.`,
         );
-      stock = shown;
-      full = Math.max(full, shown);
+      history.addRead(shown);
     }
   }
   return rounds;
 }
 
-/** Returns the number of acknowledged sales. */
-async function sellDuringReads(trial: Trial, name: string, round: Round): Promise<number> {
+/** The first sale causes misses. They queue at the paused catalog with the second sale, so it serves them together. */
+async function sellDuringPause(trial: Trial, name: string): Promise<Outcome> {
+  if ((await trial.buy(name, 1))?.kind !== 'placed') return { orders: 1, sales: 0 };
+  const { reads, order } = await trial.whileCatalogIsPaused(async () => {
+    const requests = { reads: Array.from({ length: race.readers }, () => trial.read(name)), order: trial.buy(name, 1) };
+    await sleep(pauseMs);
+    return requests;
+  });
+  const wereRead = (await Promise.all(reads)).every((result) => result?.kind === 'product');
+  const isPlaced = (await order)?.kind === 'placed';
+  return { orders: 2, sales: isPlaced ? 2 : 1, isDisrupted: !wereRead || !isPlaced };
+}
+
+async function sellDuringReads(trial: Trial, name: string, round: Round): Promise<Outcome> {
   let isSelling = true;
   const reading = Array.from({ length: round.readers }, async () => {
     while (isSelling) await trial.read(name);
@@ -91,7 +133,7 @@ async function sellDuringReads(trial: Trial, name: string, round: Round): Promis
   for (let order = 0; order < round.sales; order++) if ((await trial.buy(name, 1))?.kind === 'placed') sales++;
   isSelling = false;
   await Promise.all(reading);
-  return sales;
+  return { orders: round.sales, sales };
 }
 
 /** An order proves a read of 0 stale, unless the restock came just between them. It must therefore happen twice. */

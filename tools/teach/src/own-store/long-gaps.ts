@@ -43,12 +43,15 @@ export class LongGaps {
     const left = (name: string): number => (spare.get(name) ?? 0) - others.filter((each) => each.name === name).length;
     const gap: Order[] = [];
     const endAt = performance.now() + durationMsMax;
-    for (let sent = 0; sent < this.length && performance.now() < endAt; sent++) {
-      const name = trial.file.items.reduce((most, each) => (left(each) > left(most) ? each : most));
-      spare.set(name, (spare.get(name) ?? 0) - 1);
-      const result = await trial.buy(name, 1);
-      if (result?.kind === 'placed') gap.push({ name, number: result.orderNumber });
-    }
+    trial.log(`A series of up to ${Math.max(0, this.length)} orders begins.`);
+    await trial.events.fold(async () => {
+      for (let sent = 0; sent < this.length && performance.now() < endAt; sent++) {
+        const name = trial.file.items.reduce((most, each) => (left(each) > left(most) ? each : most));
+        spare.set(name, (spare.get(name) ?? 0) - 1);
+        const result = await trial.buy(name, 1);
+        if (result?.kind === 'placed') gap.push({ name, number: result.orderNumber });
+      }
+    });
     this.gaps.push(gap);
   }
 

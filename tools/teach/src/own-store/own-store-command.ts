@@ -37,11 +37,18 @@ succeeds within --timeout, and then says so.
 
 In "catch-up", each replica also misses up to 80 orders once, which are placed for at most 15 s. It
 then has a third of --timeout to rejoin. A sample of them is looked up, with the first and the last.
+The evidence omits these orders. If a failure names an order, it shows that order's request, and every
+kill and start.
 
 After 20 rounds on one item, "concurrent-invalidation" continues over all items, for up to 200 rounds
 or 30 s. A read in these rounds is stale only if it shows the stock from before one of that round's
 sales, and that stock is more than two below the full one. Any other rise counts as a restock. The
 added sales of both checks leave a third of each item's stock.
+
+Every second added round sells once, pauses the catalog, sends three reads and an order, and resumes
+the catalog 40 ms later. These requests may fail, and the store then has --timeout to recover. The
+pauses end when three of them have caused errors. An order that was not acknowledged may take or
+return its unit at any time, so a read that such an order can explain is not stale.
 
 Before each kill, "replication" also sends five orders together, for different items if enough are
 in stock. The store may reject them, but must keep those that it acknowledges.
