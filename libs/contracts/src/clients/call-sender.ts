@@ -22,7 +22,7 @@ export interface Exchanged {
   readonly target: CallTarget;
 }
 
-/** Requests all response fields. Without `Log-Version`, a service omits the fields that older callers reject. */
+/** Requests all response fields. Releases up to 0.9.0 omit some, such as costs, without `Log-Version`. */
 export function withAllFields({ deadlineMs, signal, isRepeat, headers }: CallOptions): CallOptions {
   return { deadlineMs, signal, isRepeat, headers: { [headerNames.logVersion]: String(logVersionMax), ...headers } };
 }

@@ -70,7 +70,7 @@ export function publicOrderView(order: OrderView, query: IncludeQuery): OrderVie
   return { number: order.number, ...contentOf(order), ...computedOf(order, includedFields(query)) };
 }
 
-/** The order as a replica returns it: with only the fields that the caller's release (`Log-Version`) supports. */
+/** The order with only the fields that the caller's `Log-Version` supports. The services send all fields. */
 export function internalOrderView(order: OrderView, logVersionHeader: string | undefined): OrderView {
   const content = contentOf(order, { version: Number(logVersionHeader ?? 0) });
   return { number: order.number, ...content, ...computedOf(order, acceptedFields(logVersionHeader)) };

@@ -39,7 +39,7 @@ export function publicPlacedView(placed: Placed, query: IncludeQuery): OrderPlac
   return placedView(placed, includedFields(query));
 }
 
-/** Builds the leader's response for a placed order, with only the fields that the caller's `Log-Version` supports. */
+/** A placed order with only the fields that the caller's `Log-Version` supports. The services send all fields. */
 export function internalPlacedView(placed: Placed, logVersionHeader: string | undefined): OrderPlacedView {
   return placedView(placed, acceptedFields(logVersionHeader));
 }
