@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { productsMax } from '@toystore/contracts';
+import { type OrderAnswer, productsMax } from '@toystore/contracts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { pointerAt } from '../pointer.js';
@@ -26,7 +26,7 @@ const countOrders = `{
     browser = await launchBrowser();
   });
   beforeEach(async () => {
-    const context = await browser.newContext({ hasTouch: true });
+    const context = await browser.newContext({ hasTouch: true, timezoneId: 'Asia/Kathmandu' });
     context.setDefaultTimeout(60_000);
     await context.addInitScript(countOrders);
     page = await context.newPage();
@@ -163,6 +163,50 @@ const countOrders = `{
 
     await listed(1);
     expect(await page.getByText('cannot save the list').isVisible()).toBe(condition !== 'corrupt');
+  });
+
+  describe('the time of an order', () => {
+    const times = (): Promise<string[]> => page.locator('#orders time').allTextContents();
+    const lookUp = async (number: number): Promise<string> => {
+      await page.getByLabel('Order number').fill(String(number));
+      await page.keyboard.press('Enter');
+      return page.locator('#lookup-answer', { hasText: `Order ${number}:` }).innerText();
+    };
+
+    it('comes from the store, not from the browser’s clock, and is still listed during an outage', async () => {
+      await page.clock.setFixedTime('2001-01-01T00:00:00Z');
+      await buy('tux').click();
+      await listed(1);
+      const number = Number((await orders())[0]?.split(' ').at(-1));
+      const { data } = (await (await fetch(`${sut.store.url}/orders/${number}?include=time`)).json()) as OrderAnswer;
+      const shown = await times();
+
+      expect(await page.locator('#orders time').getAttribute('datetime')).toBe(data.time);
+      expect(await lookUp(number)).toContain(`Placed on ${shown[0]}.`);
+      await page.route('**/orders/*', (route) => route.abort());
+      await page.reload();
+      expect(await times()).toEqual(shown);
+    });
+
+    it.each([
+      ['a receipt of an earlier release', undefined, '2027-01-04T23:31:00Z', [/^Jan 5, 2027, 5:16\sAM$/]],
+      ['an order without a time', undefined, undefined, []],
+      ['a receipt with a corrupt time', 'soon', undefined, []],
+    ])('is the store’s, in the browser’s time zone, or absent for %s', async (_case, saved, time, expected) => {
+      const order = { name: 'tux', quantity: 1 };
+      const storeTag = await page.locator('html').getAttribute('data-store-tag');
+      const receipt = { purchase: { ...order, key: 'k' }, orderNumber: 7, storeTag, placedAtMs: 1e12, time: saved };
+      await page.evaluate(`localStorage['receipt / k'] = ${JSON.stringify(JSON.stringify(receipt))}`);
+      await page.route('**/orders/7?*', (route) => route.fulfill({ json: { data: { ...order, number: 7, time } } }));
+
+      await page.reload();
+      const [summary, ...placed] = (await lookUp(7)).split('\nPlaced on ');
+
+      await until('the list has its times', async () => (await times()).length === expected.length);
+      const matchers = expected.map((pattern) => expect.stringMatching(pattern));
+      expect([await times(), placed.map((text) => text.slice(0, -1))]).toEqual([matchers, matchers]);
+      expect([summary, await orders()]).toEqual(['Order 7: 1 × tux.', [expect.stringMatching(/^1 × tux.*order 7$/)]]);
+    });
   });
 
   describe('with the largest catalog', () => {

@@ -1,3 +1,4 @@
+import type { OrderView } from '@toystore/contracts';
 import { findOrder, type LookupResult } from './store-api.js';
 import { describeOrder } from './messages.js';
 
@@ -28,12 +29,21 @@ export function startLookup({ form, input, output }: LookupElements): void {
 function lookupNotice(number: string, found: LookupResult): { readonly tone: string; readonly text: string } {
   switch (found.kind) {
     case 'found':
-      return { tone: 'good', text: `Order ${found.order.number}: ${describeOrder(found.order, found.order.cost)}.` };
+      return { tone: 'good', text: describeFound(found.order) };
     case 'absent':
       return { tone: 'bad', text: `There is no order ${number}.` };
     case 'unreachable':
       return { tone: 'warn', text: 'The store has no leader right now. Try again in a moment.' };
   }
+}
+
+function describeFound(order: OrderView): string {
+  const summary = `Order ${order.number}: ${describeOrder(order, order.cost)}.`;
+  if (order.time === undefined) return summary;
+  // The list of orders has the same format. It is not imported, because during a rolling upgrade the other file may come
+  // from the previous release, and a missing export would stop the whole page.
+  const time = new Date(order.time).toLocaleString('en-US', { dateStyle: 'medium', timeStyle: 'short' });
+  return `${summary}\nPlaced on ${time}.`;
 }
 
 function show(output: HTMLElement, notice: { readonly tone: string; readonly text: string }): void {

@@ -15,7 +15,12 @@ export function isPurchase(value: unknown): value is Purchase {
 }
 
 export type PurchaseResult =
-  | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
+  | {
+      readonly kind: 'placed';
+      readonly orderNumber: number;
+      readonly cost?: number | undefined;
+      readonly time?: string | undefined;
+    }
   | { readonly kind: 'refused'; readonly reason: RejectionReason; readonly detail: string }
   /** This attempt placed nothing. The order may be retried after `retryAfterMs`. */
   | { readonly kind: 'not_placed'; readonly why: NotPlacedReason; readonly retryAfterMs: number }
@@ -44,6 +49,7 @@ export type PurchaseState =
       readonly purchase: Purchase;
       readonly orderNumber: number;
       readonly cost?: number | undefined;
+      readonly time?: string | undefined;
     }
   | {
       readonly kind: 'refused';
@@ -108,7 +114,7 @@ function afterResult(state: Extract<PurchaseState, { kind: 'sending' }>, result:
   const { purchase, attempt } = state;
   switch (result.kind) {
     case 'placed':
-      return { kind: 'placed', purchase, orderNumber: result.orderNumber, cost: result.cost };
+      return { kind: 'placed', purchase, orderNumber: result.orderNumber, cost: result.cost, time: result.time };
     case 'refused':
       return { kind: 'refused', purchase, reason: result.reason, detail: result.detail };
     case 'not_placed':

@@ -7,7 +7,10 @@ export interface Receipt {
   readonly purchase: Purchase;
   readonly orderNumber: number;
   readonly cost?: number | undefined;
+  /** The store's time of the order. It is missing if the store has none, or if an earlier release saved the receipt. */
+  readonly time?: string | undefined;
   readonly storeTag: string;
+  /** The browser's clock, which only sorts the receipts. */
   readonly placedAtMs: number;
   /** Set once the store no longer has the order. It is final, because a later order may have the same number and content. */
   readonly isLost?: boolean;

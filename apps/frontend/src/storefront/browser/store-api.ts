@@ -42,7 +42,7 @@ export async function fetchStoreTag(): Promise<string | undefined> {
 }
 
 export async function findOrder(number: string): Promise<LookupResult> {
-  const response = await send(`orders/${encodeURIComponent(number)}?include=cost`, {}, orderTimeoutMs);
+  const response = await send(`orders/${encodeURIComponent(number)}?include=cost,time`, {}, orderTimeoutMs);
   // A proxy may respond with a 404 of its own while the store is down.
   if (response?.status === 404 && (await jsonOf<Partial<ProblemDetails>>(response))?.type?.endsWith('order-not-found'))
     return { kind: 'absent' };
@@ -53,7 +53,7 @@ export async function findOrder(number: string): Promise<LookupResult> {
 
 export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseResult> {
   const response = await send(
-    'orders?include=cost',
+    'orders?include=cost,time',
     {
       method: 'POST',
       headers: { 'content-type': 'application/json', 'idempotency-key': key },
@@ -64,7 +64,8 @@ export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseR
   if (!response) return { kind: 'unknown' };
   if (response.status === 200) {
     const body = await jsonOf<OrderPlacedAnswer>(response);
-    return body ? { kind: 'placed', orderNumber: body.data.order_number, cost: body.data.cost } : { kind: 'unknown' };
+    if (!body) return { kind: 'unknown' };
+    return { kind: 'placed', orderNumber: body.data.order_number, cost: body.data.cost, time: body.data.time };
   }
   const problem = await jsonOf<ProblemDetails>(response);
   const type = problem?.type ?? '';
