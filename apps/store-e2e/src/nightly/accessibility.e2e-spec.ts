@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import type { AxeResults } from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
+import { coloursOf } from '../colours.js';
 import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
 
 jest.setTimeout(300_000);
@@ -93,6 +94,55 @@ async function isOnPhoneScreen(elements: Locator): Promise<boolean> {
     await page.locator('#replicas [data-standing="leads"]').first().waitFor();
 
     expect(await seriousFindings(page)).toEqual([]);
+  });
+
+  it.each(['light', 'dark'] as const)(
+    '/lab keeps what its legends distinguish in %s forced colours',
+    async (scheme) => {
+      await page.emulateMedia({ forcedColors: 'active', colorScheme: scheme });
+      await page.goto(sut.store.pageUrls[0] as string);
+      await page.locator('#replicas .entries i').first().waitFor();
+      // A running store has an uncommitted entry only for an instant, and rarely five terms in its last entries.
+      await page.evaluate(`document.body.insertAdjacentHTML('beforeend', '<div class="entries" id="terms">' +
+      [0, 1, 2, 3, 4].map((tone) => '<i data-tone="' + tone + '"></i>').join('') + '<i data-tone="0" data-open></i></div>')`);
+      const [canvas] = await coloursOf(page, 'body', 'background-color');
+
+      const [track, written, committed] = await coloursOf(page, '#replicas :is(.log, .log span)', 'background-color');
+      const entries = await coloursOf(page, '#terms i', 'background-color');
+      const messages = await coloursOf(page, '.trace-legend span', 'color');
+      const swatches = await coloursOf(page, '[data-line]', 'border-top-color', '::before');
+      const lines = ['orders', 'reads', 'p50', 'p99'].map((line) => coloursOf(page, `.chart .${line}`, 'stroke'));
+
+      expect([new Set([track, written, committed]).size, written]).toEqual([3, canvas]);
+      expect((await coloursOf(page, '#replicas .log-written', 'box-shadow'))[0]).toContain('inset');
+      expect([new Set([canvas, ...entries.slice(0, 5)]).size, entries[5]]).toEqual([6, 'rgba(0, 0, 0, 0)']);
+      expect(new Set([canvas, ...messages]).size).toBe(5);
+      expect(swatches).toEqual((await Promise.all(lines)).flat());
+    },
+  );
+
+  it('/lab has shortcuts until a checkbox turns them off, and remembers that choice', async () => {
+    const checkbox = page.getByRole('checkbox', { name: 'Single-letter shortcuts' });
+    const pause = page.getByRole('button', { name: 'Pause the leader' });
+    const commands: string[] = [];
+    page.on('request', (request) => commands.push(request.postData() ?? ''));
+    await page.goto(sut.store.pageUrls[0] as string);
+    await pause.waitFor();
+    const keys = (await page.locator('kbd').allTextContents()).filter((key) => key !== 'M');
+    expect([await checkbox.isChecked(), keys]).toEqual([true, expect.arrayContaining(['L', 'P', 'S', 'T'])]);
+
+    await checkbox.press('Space');
+    await page.reload();
+    await pause.waitFor();
+    await checkbox.focus();
+    for (const key of keys) for (const typed of [key, key.toLowerCase()]) await page.keyboard.press(typed);
+
+    expect(await page.locator('[aria-keyshortcuts], kbd:visible').count()).toBe(0);
+    await page.keyboard.press('Space');
+    await page.keyboard.press('m');
+    await page.getByRole('log').getByText('You: Repair everything.').waitFor();
+    expect(commands.filter((command) => /kill|pause|perSecond/.test(command))).toEqual([]);
+    expect(await pause.getAttribute('aria-keyshortcuts')).toBe('p');
   });
 
   it('/lab shows a killed replica and the order rate on a phone, at the tour and at the fault buttons', async () => {

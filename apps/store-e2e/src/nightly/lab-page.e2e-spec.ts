@@ -66,7 +66,9 @@ const timeoutMs = 60_000;
     await page.locator('#leader').filter({ hasText: another }).waitFor();
     await buy('fox', 1);
 
-    // The pressed button is gone, and the button that replaces it has the keyboard focus.
+    // The pressed button is gone, so its card has the keyboard focus.
+    await page.getByRole('button', { name: `Start ${leader}` }).waitFor();
+    await page.keyboard.press('Tab');
     expect(await page.evaluate('document.activeElement.ariaLabel')).toBe(`Start ${leader}`);
     await page.keyboard.press('Enter');
 

@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { writeRecording } from '@toystore/contracts/recording';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
+import { coloursOf } from '../colours.js';
 import { startStoreUnderTest } from '../store-under-test.js';
 
 jest.setTimeout(300_000);
@@ -146,6 +147,41 @@ const foreign = writeRecording({
       'my term is 2',
       'read rejected: not the leader',
     ]);
+  });
+
+  it('keeps entries, messages and differences distinct in forced colours', async () => {
+    await openLesson('old-term-commit');
+    await press('b');
+    const marks = () =>
+      Promise.all([
+        coloursOf(page, '.logs .entry, .differs, .sequence li', 'background-color'),
+        coloursOf(page, '.shaft', 'background-color', '::after'),
+        coloursOf(page, '.shaft, .trace-legend span', 'color'),
+      ]);
+    const usual = await marks();
+
+    await page.emulateMedia({ forcedColors: 'active' });
+
+    expect(usual.map((colours) => new Set(colours).size > 2)).toEqual([true, true, true]);
+    expect(await marks()).toEqual(usual);
+  });
+
+  it('ignores letters, but not the arrow keys, while the shortcuts are off', async () => {
+    await openLesson('old-term-commit');
+
+    await page.getByLabel('Single-letter shortcuts').uncheck();
+    await press('b', 'D', 'ArrowRight');
+
+    expect(await page.locator('#position').inputValue()).toBe('1');
+  });
+
+  it('gives the focus to the list of moves when the focused move is replaced', async () => {
+    await openLesson('old-term-commit');
+    await page.locator('#moves button').first().focus();
+
+    await page.locator('#heartbeats').dispatchEvent('change');
+
+    expect(await page.evaluate('document.activeElement.id')).toBe('moves');
   });
 
   it('lists the available safety rules when the URL names an unknown rule', async () => {

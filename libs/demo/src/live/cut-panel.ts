@@ -1,5 +1,5 @@
 import type { LabView } from '@toystore/contracts';
-import { byId, element } from '../picture/page-elements.js';
+import { arrange, byId, element } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
 export type CutCommand =
@@ -11,7 +11,8 @@ export class CutPanel {
   private readonly a = byId<HTMLSelectElement>('cut-a');
   private readonly b = byId<HTMLSelectElement>('cut-b');
   private names = '';
-  private cuts = '';
+  /** The row of each partition, by its text. A row is reused, so that its button keeps the focus. */
+  private rows = new Map<string, HTMLElement>();
 
   constructor(private readonly onCut: (order: CutCommand) => Promise<void>) {
     const oneWay = byId<HTMLInputElement>('cut-one-way');
@@ -23,18 +24,22 @@ export class CutPanel {
   show({ hasFaults, processes, cuts }: LabView): void {
     byId('cuts').dataset['offered'] = hasFaults ? 'yes' : 'no';
     this.offer(processes.map(({ name }) => name));
-    const now = JSON.stringify(cuts);
-    if (now === this.cuts) return;
-    this.cuts = now;
-    byId('cuts-in-force').replaceChildren(
-      ...cuts.map(({ a, b, oneWay }) => {
-        const heal = element('button', 'button quiet small', 'Reconnect');
-        heal.type = 'button';
-        heal.setAttribute('aria-label', `Reconnect ${a} and ${b}`);
-        whenPressed(heal, () => this.onCut({ kind: 'heal', pair: { a, b } }));
-        return element('li', '', `${a} ${oneWay ? '→' : '↔'} ${b}`, heal);
+    const before = this.rows;
+    this.rows = new Map(
+      cuts.map((cut) => {
+        const text = `${cut.a} ${cut.oneWay ? '→' : '↔'} ${cut.b}`;
+        return [text, before.get(text) ?? this.newRow(text, cut)];
       }),
     );
+    arrange(byId('cuts-in-force'), [...this.rows.values()]);
+  }
+
+  private newRow(text: string, { a, b }: LabView['cuts'][number]): HTMLElement {
+    const heal = element('button', 'button quiet small', 'Reconnect');
+    heal.type = 'button';
+    heal.setAttribute('aria-label', `Reconnect ${a} and ${b}`);
+    whenPressed(heal, () => this.onCut({ kind: 'heal', pair: { a, b } }));
+    return element('li', '', text, heal);
   }
 
   private offer(names: readonly string[]): void {

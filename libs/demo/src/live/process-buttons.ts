@@ -23,13 +23,10 @@ export function processButtons(id: string, onCommand: OnCommand): HTMLButtonElem
   });
 }
 
-/** Shows the buttons of `commands` and hides the others. Focus on a button that disappears moves to its replacement. */
+/** Shows the buttons of `commands` and hides the others. */
 export function offer(card: HTMLElement, commands: readonly ProcessCommand[]): void {
-  const all = [...card.querySelectorAll<HTMLButtonElement>('[data-command]')];
-  const hadFocus = all.some((button) => button === document.activeElement);
-  for (const button of all) button.hidden = !commands.some((kind) => kind === button.dataset['command']);
-  const visible = all.filter(({ hidden }) => !hidden);
-  if (hadFocus && visible.every((button) => button !== document.activeElement)) visible[0]?.focus();
+  for (const button of card.querySelectorAll<HTMLButtonElement>('[data-command]'))
+    button.hidden = !commands.some((kind) => kind === button.dataset['command']);
 }
 
 /** Adds a click handler that ignores further clicks while `act` is running. */

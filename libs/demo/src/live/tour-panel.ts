@@ -62,7 +62,8 @@ export class TourPanel {
     );
     if (!hasPassed) return;
     offerNext(row.nextElementSibling);
-    row.nextElementSibling?.querySelector('button')?.focus();
+    // A step can take minutes, and a visitor who has moved on keeps their place.
+    if (row.contains(document.activeElement)) row.nextElementSibling?.querySelector('button')?.focus();
   }
 }
 

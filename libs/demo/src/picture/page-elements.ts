@@ -30,14 +30,15 @@ export function showTexts(element: HTMLElement, texts: readonly string[]): void 
 
 /**
  * Makes `wanted` the children of `parent`, in this order. It moves only misplaced elements, because reinserting one
- * removes its focus and restarts its animations.
+ * restarts its animations. It never moves the one that contains the focus, which would be lost.
  */
 export function arrange(parent: HTMLElement, wanted: readonly HTMLElement[]): void {
   const kept = new Set<Element>(wanted);
   for (const child of [...parent.children]) if (!kept.has(child)) child.remove();
   let next: Element | null = null;
   for (const element of [...wanted].reverse()) {
-    if (element.parentElement !== parent || element.nextElementSibling !== next) parent.insertBefore(element, next);
+    const isMisplaced = element.nextElementSibling !== next && !element.contains(document.activeElement);
+    if (element.parentElement !== parent || isMisplaced) parent.insertBefore(element, next);
     next = element;
   }
 }

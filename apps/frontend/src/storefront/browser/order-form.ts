@@ -53,7 +53,7 @@ export class OrderForm {
     }
     this.element.addEventListener('submit', (event) => {
       event.preventDefault();
-      onBuy(this.chosen());
+      if (this.buy.getAttribute('aria-disabled') !== 'true') onBuy(this.chosen());
     });
   }
 
@@ -77,15 +77,14 @@ export class OrderForm {
     return this.element.contains(document.activeElement);
   }
 
+  /** Called by the card of release 0.9.0, which a browser can load with this file during a rolling upgrade. */
   focus(): void {
     this.buy.focus();
   }
 
   reset(): void {
     this.element.reset();
-    const hadFocus = this.noteField.contains(document.activeElement);
     this.showNote('button');
-    if (hadFocus) this.addNote.focus();
   }
 
   show({
@@ -97,9 +96,8 @@ export class OrderForm {
     readonly isReached: boolean;
     readonly soldOut: boolean;
   }): void {
-    // While the order is in flight, the button uses aria-disabled, because `disabled` would make it lose the focus.
-    this.buy.setAttribute('aria-disabled', String(!mayBuy(purchase)));
-    this.buy.disabled = (soldOut || !isReached) && !isOpen(purchase);
+    // The button uses aria-disabled, because `disabled` would make it lose the focus.
+    this.buy.setAttribute('aria-disabled', String(soldOut || !isReached || !mayBuy(purchase)));
     this.buy.textContent =
       isOpen(purchase) && purchase.kind !== 'unanswered'
         ? 'Ordering…'

@@ -162,12 +162,12 @@ export class Shelf {
 
   /**
    * Puts the cards in order. Cards that are already in position are not moved, because the browser would have to
-   * restyle thousands of them.
+   * restyle thousands of them. The card with the focus is never moved, because it would lose the focus.
    */
   private arrange(cards: readonly HTMLElement[]): void {
     let next = this.elements.list.firstElementChild;
     for (const card of cards) {
-      if (card === next) next = card.nextElementSibling;
+      if (card === next || card.contains(document.activeElement)) next = card.nextElementSibling;
       else this.elements.list.insertBefore(card, next);
     }
     for (const ghost of this.elements.list.querySelectorAll('.ghost')) ghost.remove();
@@ -182,6 +182,7 @@ export class Shelf {
   }
 
   private showFreshness(state: 'live' | 'lost'): void {
+    // A screen reader announces this status whenever it is set.
     if (this.elements.freshness.dataset['state'] === state) return;
     this.elements.freshness.dataset['state'] = state;
     this.elements.freshnessText.textContent =

@@ -99,10 +99,9 @@ export class ToyCard {
   }
 
   private notice(notice: ReturnType<typeof noticeFor>): void {
-    showNotice(part<HTMLElement>(this.element, '.toy-result'), notice, () => {
-      this.form?.focus();
-      this.options.checkout.take(this.name, { kind: 'check_again' });
-    });
+    showNotice(part<HTMLElement>(this.element, '.toy-result'), notice, () =>
+      this.options.checkout.take(this.name, { kind: 'check_again' }),
+    );
   }
 
   private text(selector: string, text: string): void {

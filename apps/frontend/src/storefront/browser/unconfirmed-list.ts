@@ -23,10 +23,7 @@ export class UnconfirmedList {
       const box = this.boxes.get(name) ?? this.list.appendChild(document.createElement('div'));
       this.boxes.set(name, box);
       box.className = 'notice';
-      showNotice(box, { ...notice, text: `${name}: ${notice.text}` }, () => {
-        this.list.focus();
-        this.onAgain(name);
-      });
+      showNotice(box, { ...notice, text: `${name}: ${notice.text}` }, () => this.onAgain(name));
     }
   }
 }
