@@ -70,7 +70,10 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     return this.health.check({ lagMax: 0 }).every(({ ready, hasQuorum }) => ready && hasQuorum);
   }
 
-  /** Resolves to the log index of the file's state: 0 without a file, and undefined for that of an earlier release. */
+  /**
+   * Resolves to the log index of the state in the CSV file, or to 0 if there is no such file. Undefined if the `.index`
+   * file is missing, because an earlier release wrote none.
+   */
   private async readIndex(): Promise<number | undefined> {
     if (!existsSync(this.path)) return 0;
     const text = await readFile(`${this.path}.index`, 'utf8').catch(() => '');
@@ -86,6 +89,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
       const mayFileBeNewer = writtenIndex === undefined || writtenIndex > ledger.sequence;
       if (mayFileBeNewer && !this.hasCaughtUp) return;
       // A file that is newer even than the whole log belongs to another log, such as the one before a restore.
+      // A file of unknown age is taken to belong to this log, and is overwritten.
       if (mayFileBeNewer && writtenIndex !== undefined) this.logger.warn(await this.csv.archive());
       this.isStale = false;
       const index = ledger.sequence;

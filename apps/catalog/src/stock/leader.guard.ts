@@ -7,13 +7,14 @@ import { notLeader } from './stock-problems.js';
 
 /**
  * The routes that serve stock or renew leases. For these, a quorum must confirm that this catalog is still the leader.
+ * Each entry includes the paths below it, so `toys` also covers imports, corrections and deliveries.
  */
 const quorumCheckedRoutes: readonly string[] = [catalogRoutes.products, catalogRoutes.toys, catalogRoutes.subscribers];
 /**
  * The routes that only need a local leadership check. The log itself rejects the writes of a deposed leader, so the
- * check only makes them fail earlier.
+ * check only makes them fail earlier. The audit is the order leader's probe, and promises no current stock.
  */
-const writeRoutes: readonly string[] = [
+const locallyCheckedRoutes: readonly string[] = [
   catalogRoutes.debits,
   catalogRoutes.sessions,
   catalogRoutes.sales,
@@ -38,7 +39,7 @@ export class LeaderGuard implements CanActivate {
       await this.leadership.confirm().catch((error: unknown) => {
         throw error instanceof LeaderError ? notLeader(error) : error;
       });
-    } else if (writeRoutes.includes(pattern) && !this.leadership.isServing)
+    } else if (locallyCheckedRoutes.includes(pattern) && !this.leadership.isServing)
       throw notLeader(this.leadership.notLeader());
     return true;
   }

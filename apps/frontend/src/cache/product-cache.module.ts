@@ -15,7 +15,7 @@ import { StockReadiness } from './stock-readiness.js';
 /** The timeout for loading a cache entry. The read from the catalog reaches its own deadline first. */
 const fillTimeoutMs = 2 * readDeadlineMs;
 
-/** Identifies the products' `CoherentCache` outside their feature, where the class may resolve to another cache. */
+/** Lets `InternalModule` find the products' `CoherentCache`, even if a feature that is added later registers another. */
 export const PRODUCT_CACHE = Symbol('PRODUCT_CACHE');
 
 const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
@@ -26,8 +26,8 @@ const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
 
 /**
  * The products' LRU cache. Exports `CoherentCache` and `CacheInterceptor`. It also exports `CACHE_MANAGER`, whose
- * values are in a separate scope of this cache, so the catalog invalidates them too. The cache stores only values that
- * carry a catalog version, so other features register a cache of their own.
+ * values are in this same cache, so the catalog invalidates them too. The cache stores only values that carry a
+ * catalog version, so other features register a cache of their own.
  */
 @Module({
   imports: [

@@ -62,11 +62,12 @@ export class StockReadiness implements OnModuleInit {
     return leaseInForce;
   }
 
-  /** The most recent evidence decides: the lease in force, or the result of a read. */
+  /** Judges the catalog while there is no lease. The most recent evidence decides. */
   private isCatalogReadable(): boolean {
     const { lastRead } = this.catalog;
     if (lastRead?.succeeded) return true;
     if (this.leaseSeenAt === undefined) return false;
+    // The lease has expired, but it still counts as evidence until a read fails after it was last seen.
     return lastRead === undefined || this.leaseSeenAt > lastRead.endedAt;
   }
 

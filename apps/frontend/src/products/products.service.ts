@@ -32,7 +32,8 @@ export class ProductsService {
   }
 
   /**
-   * Returns the product or a "not found" result, with the catalog's version, for `CacheInterceptor` to store.
+   * Returns the product or a "not found" result, with the catalog's version, for `CacheInterceptor` to store. If a
+   * similar name exists, it throws a 404 that suggests that name instead.
    *
    * With `hasMinimumVersion`, cached "did you mean" suggestions are bypassed, because they may be older than the
    * catalog version that the client requires.

@@ -49,6 +49,7 @@ export class LeaderFitness {
     const reply = await this.catalog.audit({ products: false, deadlineMs });
     const hasResponded = reply.kind === 'audit';
     const isSlow = hasResponded && performance.now() - sentAt > slowAfterMs;
+    // The verdict lasts for as long as the next probe may take, which then replaces it.
     this.slowUntil = isSlow ? performance.now() + deadlineMs : -Infinity;
     return hasResponded;
   }

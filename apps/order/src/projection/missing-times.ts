@@ -32,6 +32,7 @@ export async function compareAllowingMissingTimes(
   for (const { before, time, after } of rows) {
     if (!file.accept(before)) return undefined;
     const timeInFile = file.readTime();
+    // If the order has a time, the file may have all of it, only its start, or none.
     if (time !== '' && !time.startsWith(timeInFile)) return undefined;
     if (time === '' && timeInFile.length === timeLength) hasTimeOnlyInFile = true;
     if (!file.accept(after)) return undefined;

@@ -36,7 +36,12 @@ export class OrdersCsvWriter {
     this.isLedgerReplaced = true;
   }
 
-  /** Resolves when the file has every order of the ledger. A call that rejects can be repeated. */
+  /**
+   * Resolves when the file has every order of the ledger. A call that rejects can be repeated.
+   *
+   * Each pass takes one step. Archiving and rewriting close the file too, so the next pass opens and verifies it again.
+   * Both wait until the whole file is compared, because a row that is still unread may contradict the ledger.
+   */
   async catchUp(): Promise<void> {
     for (;;) {
       const rows = this.rows ?? (await this.open());

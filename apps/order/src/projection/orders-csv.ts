@@ -25,8 +25,8 @@ const required: Columns = ['number', 'name', 'quantity'];
 const content: Columns = [...required, ...optionalFields.map(({ field }) => field)];
 
 /**
- * Returns the columns of `orders.csv`. A column appears once an order needs it or a later one, so that each column keeps
- * its position. Until then, the file has the columns of earlier releases.
+ * Returns the columns of `orders.csv`. A column appears once an order has a value in it, or in a column to its right,
+ * so that each column keeps its position. Until then, the file has the columns of earlier releases.
  */
 export function columnsOf({
   hasOptionalContent,
