@@ -15,7 +15,7 @@ import { StockReadiness } from './stock-readiness.js';
 /** The timeout for loading a cache entry. The read from the catalog reaches its own deadline first. */
 const fillTimeoutMs = 2 * readDeadlineMs;
 
-/** Lets `InternalModule` find the products' `CoherentCache`, even if a feature that is added later registers another. */
+/** Lets `InternalModule` find the products' `CoherentCache`, even if another feature registers a second one. */
 export const PRODUCT_CACHE = Symbol('PRODUCT_CACHE');
 
 const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
