@@ -1,4 +1,5 @@
 import { ClusterSecretError } from '@toystore/service';
+import { withVolumeAdvice } from '@toystore/service/launch';
 import { LabError, messageOf } from './lab-error.js';
 
 const reasons: Readonly<Record<string, string>> = {
@@ -21,7 +22,7 @@ export function asFileError(error: unknown): unknown {
   const reason = reasons[code];
   return reason === undefined || path === undefined
     ? error
-    : fileError(`${path} cannot be created or written: ${reason}.`, error);
+    : fileError(withVolumeAdvice(`${path} cannot be created or written: ${reason}.`, error), error);
 }
 
 function fileError(what: string, cause: unknown): LabError {

@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { CommanderError } from 'commander';
 import { addContainerRules } from './cli/container-rules.js';
 import { endProcess } from './cli/end-process.js';
+import { exitOnUnhandledSignals } from './cli/exit-on-signals.js';
 import { printFailure, type StoreOptions } from './cli/output.js';
 import { labProgram } from './cli/program.js';
 import { loadLabSettings, readMembersFile } from './cli/settings-files.js';
@@ -43,6 +44,7 @@ export async function main(): Promise<void> {
 
   const container = containerOf(process.argv[1] ?? '', process.env);
   if (container !== undefined) addContainerRules(program, { kind: container, env: process.env });
+  if (container !== undefined && process.pid === 1) exitOnUnhandledSignals();
 
   // Only `up` and `import` start the user's store, and neither does so in a service's container. Other commands find
   // the running store through its data folder.

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { withVolumeAdvice } from '../launch/volume-advice.js';
 
 /** Thrown at startup if the cluster secret cannot be used. */
 export class ClusterSecretError extends Error {
@@ -8,7 +9,7 @@ export class ClusterSecretError extends Error {
   readonly definite = true;
 
   constructor(detail: string, options?: ErrorOptions) {
-    super(detail, options);
+    super(withVolumeAdvice(detail, options?.cause), options);
     this.name = 'ClusterSecretError';
   }
 }

@@ -1,4 +1,5 @@
-// Code that the build shares with the launchers that it generates. It imports only Node.js modules, and is not an API
-// for applications.
+// Code that the build shares with the launchers that it generates, and that the lab needs without loading the rest of
+// this library. It imports only Node.js modules, and is not an API for applications.
 export { areInputsUnchanged, areModulesWanted, bundleFiles, describeInput, launch, loadBundle } from './launch.js';
 export { encodeSourceLines, type SourceLine } from './source-lines.js';
+export { withVolumeAdvice } from './volume-advice.js';

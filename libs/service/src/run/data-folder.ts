@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import { withVolumeAdvice } from '../launch/volume-advice.js';
 
 /** Thrown at startup if the data folder cannot be used. */
 export class DataFolderError extends Error {
@@ -12,7 +13,8 @@ export class DataFolderError extends Error {
   ) {
     const { code, message } = options.cause as NodeJS.ErrnoException;
     const [why, advice] = reasons[code ?? ''] ?? [message, 'Set DATA_DIR to another folder.'];
-    super(`The data folder ${folder} cannot be used: ${why}. ${advice} Nothing was started.`, options);
+    const problem = withVolumeAdvice(`The data folder ${folder} cannot be used: ${why}. ${advice}`, options.cause);
+    super(`${problem} Nothing was started.`, options);
     this.name = 'DataFolderError';
   }
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Interrupts } from '@toystore/contracts';
 import { tourOf } from '@toystore/demo/tour';
+import { imageDataDir, isInImage } from '../installation/image.js';
 import { messageOf } from '../lab-error.js';
 import type { LocalStore } from '../store/local-store.js';
 import { startStore } from '../store/start-store.js';
@@ -14,7 +15,7 @@ import { stopOnHangUp } from './stop-on-hang-up.js';
  * exit code.
  */
 export async function demo({ log }: { readonly log: (line: string) => void }): Promise<number> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'toystore-demo-'));
+  const dataDir = await temporaryFolder();
   let store: LocalStore | undefined;
   const interrupts = new Interrupts({
     onFirst: () => {
@@ -46,6 +47,12 @@ export async function demo({ log }: { readonly log: (line: string) => void }): P
   if (hasPassed) log('\nEvery guarantee held.');
   await rm(dataDir, { recursive: true, force: true });
   return interrupts.exitCode ?? 0;
+}
+
+/** Falls back to the image's volume, which is the only writable folder of a container with a read-only root. */
+function temporaryFolder(): Promise<string> {
+  const createIn = (parent: string): Promise<string> => mkdtemp(join(parent, 'toystore-demo-'));
+  return isInImage() ? createIn(tmpdir()).catch(() => createIn(imageDataDir)) : createIn(tmpdir());
 }
 
 /** Runs the steps of the tour until one fails. Returns whether all of them succeeded. */

@@ -23,7 +23,15 @@ CLUSTER_SECRET or CLUSTER_SECRET_FILE, MEMBERS, and CATALOG_MEMBERS or CATALOG_U
 UTF-16 with a byte-order mark. "export" and quotes are optional, and variables are not expanded. A
 quoted value may span lines, and within double quotes a backslash escapes ", \\, $ and a backtick.
 A comment starts with # or ;, and a comment after a value needs a space before the #. If systemd
-reads the same file, leave out "export" and comments after values.`;
+reads the same file, leave out "export" and comments after values.
+
+The image has these commands as toystore, whose --data-dir defaults to /data. A container with
+MEMBERS, CATALOG_URL or CATALOG_MEMBERS is a service's, and there:
+  - The container's settings are the default of --env.
+  - Only status, verify, export (without --down), import and toys work.
+  - import needs --data-dir or --dry-run.
+  - If MEMBERS is unset or equals CATALOG_MEMBERS, the service is a catalog. Commands that call the
+    running store then need --env, so run them in the frontend's container instead.`;
 
 const commandNotes: Readonly<Record<string, string>> = {
   status: `With --check, the exit code is 0 if orders are accepted through at least one frontend, and 1 if they
@@ -109,7 +117,9 @@ restart clears all faults of the process.
 JSON output: {"name","pid","faults":{"armed","passages":[{"point","count"}],"blocks",
 "refusedWrites","failedSyncs","delayedSyncs","unsyncedBytes"}}`,
 
-  'toys import': `A column is a header, or a position such as #4. Headers and values are compared without regard to
+  'toys import': `The file - is standard input. To import a file with that name, write ./- instead.
+
+A column is a header, or a position such as #4. Headers and values are compared without regard to
 case and accents, and * matches any text. "Discontinued=" matches an empty cell.
 
 --column, --ignore, --only and --skip can be repeated. A row must match one --only value in each

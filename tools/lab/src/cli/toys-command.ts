@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { type ToyImportReport, toyListOptions, type ToyListOptions } from '@toystore/contracts';
 import { LabError, messageOf } from '../lab-error.js';
-import { standardStream, writeThrough } from '../moving/file-target.js';
+import { isStandardInput, standardStream, writeThrough } from '../moving/file-target.js';
 import { findExport } from '../moving/store-file.js';
 import { importLines } from '../toys/import-lines.js';
 import { readToyList } from '../toys/read-toy-list.js';
@@ -9,7 +9,7 @@ import { type ToyExport, unknownImportOutcome } from '../toys/toy-list-transfer.
 import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { unlessInterrupted } from './interrupted-write.js';
 import { addToyCorrections } from './toy-corrections.js';
-import { typedFile } from './typed-path.js';
+import { typedFile, typedPath } from './typed-path.js';
 
 interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
@@ -28,7 +28,12 @@ export function addToysCommand(program: Command, { command, send, print }: Comma
     .option('--encoding <name>', "the list's encoding if it is not UTF-8, such as windows-1252");
   const listOptionsGiven = addListOptions(importing);
   importing.action(async (file: string, options: ImportOptions) => {
-    const { dryRun, encoding } = options;
+    const { dryRun, encoding, env } = options;
+    if (file === standardStream && typeof env === 'string' && isStandardInput(typedPath(env)))
+      throw new LabError(
+        'invalid-command',
+        'Standard input cannot provide both the toy list and the settings of --env. Nothing was changed. Put one of them into a file.',
+      );
     const list = (await readToyList(typedFile(file))).toString('base64');
     const listOptions = listOptionsGiven();
     const kind = listOptions === undefined ? 'import-toys' : 'import-toys-with-options';

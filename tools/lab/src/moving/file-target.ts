@@ -27,6 +27,11 @@ export function isStandardOutput(path: string): boolean {
   return namesDescriptor(path, 1);
 }
 
+/** Whether `path` is `-` or another name of this process's standard input, such as /dev/stdin. */
+export function isStandardInput(path: string): boolean {
+  return namesDescriptor(path, 0);
+}
+
 /**
  * Follows symbolic links to a regular file, which need not exist yet. Returns undefined for a stream, which cannot be
  * replaced or read twice: `-`, a pipe, a device or an open file descriptor.
@@ -54,7 +59,7 @@ export function isStream(path: string): boolean {
 }
 
 export function readFrom(path: string): Readable {
-  return namesDescriptor(path, 0) ? process.stdin : createReadStream(path);
+  return isStandardInput(path) ? process.stdin : createReadStream(path);
 }
 
 /** Writes to a file or stream in place. Rejects unless every byte was accepted. `mode` applies to a new file. */

@@ -4,6 +4,7 @@ import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/lead
 import { nodeFileOps } from '@quorumkit/leader/internal';
 import type { LogServer } from '@toystore/cluster/engine';
 import { ConfigError, currencyField, engineFields, type Environment, readConfig } from '@toystore/service';
+import { withVolumeAdvice } from '@toystore/service/launch';
 import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
@@ -66,7 +67,8 @@ export async function importMachine(
     if (cause instanceof LabError) throw cause;
     if (cause instanceof ConfigError)
       throw new LabError('invalid-command', `${cause.message}\nCheck the file that --env names.`, { cause });
-    throw new LabError('data-folder', `Nothing was imported into ${dataDir}: ${messageOf(cause)}`, { cause });
+    const message = withVolumeAdvice(`Nothing was imported into ${dataDir}: ${messageOf(cause)}`, cause);
+    throw new LabError('data-folder', message, { cause });
   }
 }
 

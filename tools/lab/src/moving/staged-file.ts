@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { withVolumeAdvice } from '@toystore/service/launch';
 import { LabError, messageOf } from '../lab-error.js';
 import { streamError } from './export-error.js';
 import type { ExportReport } from './export-store.js';
@@ -62,11 +63,8 @@ async function stagingPath(dataDir: string): Promise<string> {
   try {
     return join(await createIn(tmpdir()).catch(() => createIn(dataDir)), 'shop.toystore');
   } catch (cause) {
-    throw new LabError(
-      'data-folder',
-      `No temporary file can be created in ${tmpdir()} or ${dataDir}. Nothing was changed. Check --data-dir, or set TMPDIR to a writable folder.`,
-      { cause },
-    );
+    const message = `No temporary file can be created in ${tmpdir()} or ${dataDir}. Nothing was changed. Check --data-dir, or set TMPDIR to a writable folder.`;
+    throw new LabError('data-folder', withVolumeAdvice(message, cause), { cause });
   }
 }
 

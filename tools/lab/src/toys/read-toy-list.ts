@@ -2,12 +2,15 @@ import { readFileSync, statSync } from 'node:fs';
 import { toyListBytesMax } from '@toystore/contracts';
 import { isInImage } from '../installation/image.js';
 import { LabError, messageOf } from '../lab-error.js';
-import { readFrom, standardStream } from '../moving/file-target.js';
+import { standardStream } from '../moving/file-target.js';
 
 /** Reads the bytes of a toy list from a file, or from standard input for `-`. The catalog decodes them. */
-export async function readToyList(path: string): Promise<Buffer> {
+export async function readToyList(
+  path: string,
+  openInput = (): AsyncIterable<Buffer> => process.stdin,
+): Promise<Buffer> {
   try {
-    return path === standardStream ? await readStandardInput() : readListFile(path);
+    return path === standardStream ? await readStandardInput(openInput()) : readListFile(path);
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
     throw new LabError('invalid-command', `The toy list cannot be read: ${messageOf(cause)}`, { cause });
@@ -21,10 +24,10 @@ function readListFile(path: string): Buffer {
 }
 
 /** Stops reading at the size limit, because the input may be endless. */
-async function readStandardInput(): Promise<Buffer> {
+async function readStandardInput(input: AsyncIterable<Buffer>): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
-  for await (const chunk of readFrom(standardStream) as AsyncIterable<Buffer>) {
+  for await (const chunk of input) {
     size += chunk.length;
     if (size > toyListBytesMax) throw tooLarge('Standard input has too many bytes');
     chunks.push(chunk);
