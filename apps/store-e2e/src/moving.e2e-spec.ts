@@ -65,14 +65,15 @@ describe('a store that is exported and imported', () => {
   }, 600_000);
 
   it.each([
-    ['90fe840', 'export-2.toystore', 'data-11.json'],
-    ['ff3c7a8', 'export-3.toystore', 'data-12.json'],
-    ['261264a', 'export-4.toystore', 'data-13.json'],
-    ['4c524f4', 'export-5.toystore', 'data-14.json'],
-    ['eb51999', 'export-6.toystore', 'data-15.json'],
+    ['90fe840', 'export-2.toystore', 'data-11.json', undefined],
+    ['ff3c7a8', 'export-3.toystore', 'data-12.json', undefined],
+    ['261264a', 'export-4.toystore', 'data-13.json', undefined],
+    ['4c524f4', 'export-5.toystore', 'data-14.json', undefined],
+    ['eb51999', 'export-6.toystore', 'data-15.json', undefined],
+    ['ecfd655', 'export-7.toystore', 'data-16.json', '2027-01-04T12:50:00Z'],
   ])(
     'has the orders, idempotency keys and stock of the data folder that release %s exported',
-    async (_release, exported, verified) => {
+    async (_release, exported, verified, time) => {
       const dataDir = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
       ending.push(() => rm(dataDir, { recursive: true, force: true }));
       const importFrom = fileURLToPath(new URL(`../fixtures/${exported}`, import.meta.url));
@@ -89,6 +90,8 @@ describe('a store that is exported and imported', () => {
         replicas: replicas.map(({ hash }) => ({ hash })),
       });
       expect(await placeOrder(store, 'stored-0')).toMatchObject({ orderNumber: 0, replayed: true, cost: 25.99 });
+      const first = await fetch(`${store.url}/orders/0?include=time`);
+      expect(await first.json()).toEqual({ data: { number: 0, name: 'tux', quantity: 1, time } });
       expect(await placeOrder(store, 'next')).toMatchObject({ orderNumber: orders, replayed: false });
     },
     240_000,

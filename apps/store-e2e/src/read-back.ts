@@ -4,17 +4,28 @@ import type { AcknowledgedOrder } from '@toystore/lab';
 
 const readersCount = 8;
 
+/** An order with the time that the store must return for it, if the test knows that time. */
+type ExpectedOrder = AcknowledgedOrder & { readonly time?: string | undefined };
+
 /** Asserts that order numbers are unique, and that the store returns each order as it was acknowledged. */
-export async function readBack(shop: StoreClient, orders: readonly AcknowledgedOrder[]): Promise<void> {
+export async function readBack(shop: StoreClient, orders: readonly ExpectedOrder[]): Promise<void> {
   expect(new Set(orders.map(({ number }) => number)).size).toBe(orders.length);
   const left = [...orders];
   const read = async (): Promise<void> => {
     for (let order = left.pop(); order !== undefined; order = left.pop()) {
-      const { number, cost } = order;
-      const result = await shop.order(number, { deadlineMs: 15_000, include: 'cost' });
+      const { number, cost, time } = order;
+      const result = await shop.order(number, {
+        deadlineMs: 15_000,
+        include: time === undefined ? 'cost' : 'cost,time',
+      });
       expect(result).toMatchObject({
         kind: 'order',
-        order: { number, ...contentOf(order), ...(cost !== undefined && { cost }) },
+        order: {
+          number,
+          ...contentOf(order),
+          ...(cost !== undefined && { cost }),
+          ...(time !== undefined && { time }),
+        },
       });
     }
   };

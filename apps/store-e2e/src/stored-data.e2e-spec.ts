@@ -47,6 +47,7 @@ const formats = [
   { format: 13, about: 'written by release 261264a', key: 'stored-0' },
   { format: 14, about: 'written by release 4c524f4, with a delivery', key: 'stored-0' },
   { format: 15, about: 'written by release eb51999, without the times of orders', key: 'stored-0' },
+  { format: 16, about: 'written by release ecfd655, with the times of orders', key: 'stored-0' },
 ];
 
 describe('a data folder that an earlier release has written', () => {
@@ -60,13 +61,14 @@ describe('a data folder that an earlier release has written', () => {
       const csv = await readFile(join(dataDir, 'order-1', 'orders.csv'), 'utf8');
       const rows = csv.trim().split('\n').slice(1);
       const orders = rows.map((row) => {
-        const [number, name = '', quantity, note, cost] = row.split(',');
+        const [number, name = '', quantity, note, cost, time] = row.split(',');
         return {
           number: Number(number),
           name,
           quantity: Number(quantity),
           note,
           cost: cost ? Number(cost) : undefined,
+          time: time ? `${time.replace(' ', 'T')}:00Z` : undefined,
           source: 'orders.csv',
         };
       });

@@ -288,3 +288,30 @@ for (const [release, place, isInstalled, open] of storagesWithStack) {
     },
   );
 }
+
+const storagesWithFinishedRun = [
+  ['in a folder', true, () => folderFrom('jobs-9.tar.gz'), '2027-01-04T12:52:52.140Z'],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('ecfd655'), '2027-01-04T12:53:05.380Z'],
+] as const;
+
+for (const [place, isInstalled, open, due] of storagesWithFinishedRun) {
+  (isInstalled ? describe : describe.skip)(
+    `a finished run that the earlier release ecfd655 has stored ${place}`,
+    () => {
+      it('stays in the history, and does not run again when it is scheduled again', async () => {
+        const clock = new ClockAfterStoring('2027-01-04T12:55:00Z');
+        const application = await lead({ ...(await open()), clock }, Mails);
+        const jobs = application.get(LeaderJobs);
+        const { sent } = application.get(Mails);
+        const at = new Date(due);
+
+        await jobs.schedule('mail', { id: 'proxied', at, data: 'repeated' });
+        await jobs.schedule('mail', { id: 'next', at, data: 'next' });
+        await until('the next run has run', () => Promise.resolve(sent.includes('next')));
+
+        expect(sent).toEqual(['next']);
+        expect(await jobs.history('mail', { id: 'proxied' })).toMatchObject([{ dueAt: at, outcome: 'done' }]);
+      }, 120_000);
+    },
+  );
+}

@@ -16,6 +16,7 @@ const dumps = {
   '261264a': 'postgres-5.sql.gz',
   '4c524f4': 'postgres-6.sql.gz',
   eb51999: 'postgres-7.sql.gz',
+  ecfd655: 'postgres-8.sql.gz',
 };
 
 export type DumpedRelease = keyof typeof dumps;

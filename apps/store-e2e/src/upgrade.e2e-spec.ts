@@ -12,7 +12,7 @@ afterEach(async () => {
 }, 60_000);
 
 describe('a store that runs the previous release', () => {
-  it('is upgraded process by process, the frontend first, and rolled back: every order keeps its cost', async () => {
+  it('is upgraded process by process, the frontend first, and rolled back: every order keeps its cost and its time', async () => {
     const store = await UpgradedStore.start(previousRelease, allProcesses);
 
     await store.replaceUnderLoad(allProcesses);
@@ -21,6 +21,7 @@ describe('a store that runs the previous release', () => {
     await store.replaceUnderLoad(allProcesses.toReversed(), 'earlier');
 
     await store.expectEveryOrderOnce();
+    expect(await store.ordersWithoutTime()).toEqual([]);
     expect(store.acknowledged.filter(({ cost, quantity }) => cost !== (999 * quantity) / 100)).toEqual([]);
   }, 600_000);
 

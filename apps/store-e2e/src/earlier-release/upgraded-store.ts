@@ -137,6 +137,16 @@ export class UpgradedStore {
     expect(exits).toEqual([]);
   }
 
+  /** Returns the numbers of the acknowledged orders for which the store has no time. */
+  async ordersWithoutTime(): Promise<number[]> {
+    const numbers: number[] = [];
+    for (const { number } of this.acknowledged) {
+      const found = await this.under.shop.order(number, { include: 'time', deadlineMs: 15_000 });
+      if (found.kind !== 'order' || found.order.time === undefined) numbers.push(number);
+    }
+    return numbers;
+  }
+
   private async lastLogIndex(): Promise<number> {
     const { services } = await this.under.store.status();
     return Math.max(...services.map(({ kind, lastLogIndex }) => (kind === 'order' ? (lastLogIndex ?? 0) : 0)));
