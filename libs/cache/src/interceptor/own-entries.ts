@@ -9,17 +9,58 @@ export type Entry = readonly [name: string, value: unknown];
 
 /** Returns the entries of a map, or the own properties of an object. A set also has its members, named by position. */
 export function entriesOf(holder: unknown): readonly Entry[] {
-  if (typeof holder !== 'object' || holder === null) return [];
+  if (!isObject(holder)) return [];
   return inspectProvider((): readonly Entry[] => {
     if (holder instanceof Map)
       return [...holder].filter((entry): entry is [string, unknown] => typeof entry[0] === 'string');
-    const own = Object.keys(holder).map((name): Entry => [name, Object.getOwnPropertyDescriptor(holder, name)?.value]);
+    const own = propertiesOf(holder);
     return isSet(holder) ? [...own, ...membersOf(holder).map((each, offset): Entry => [String(offset), each])] : own;
   }, []);
 }
 
-export function isPlainData(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null) return false;
+/**
+ * Returns the entries of a plain object, an array or a map, whose values are only compared by identity. A set has one
+ * entry for all its members, because naming each member of a large, shared set would slow down every miss.
+ */
+export function partsOf(value: unknown): readonly Entry[] {
+  if (!isPlainData(value)) return [];
+  return inspectProvider(
+    (): readonly Entry[] =>
+      isSet(value) ? [...propertiesOf(value), ['members', new Members(membersOf(value))]] : entriesOf(value),
+    [],
+  );
+}
+
+/** Compares the values of two entries. */
+export function isSame(one: unknown, other: unknown): boolean {
+  return Object.is(one, other) || Members.areEqual(one, other);
+}
+
+/** The members that a set had when it was read. */
+class Members {
+  readonly #list: readonly unknown[];
+
+  constructor(list: readonly unknown[]) {
+    this.#list = list;
+  }
+
+  /** Unlike `instanceof`, the check for a private field calls no trap of a proxy. */
+  static areEqual(one: unknown, other: unknown): boolean {
+    const [a, b] = [one, other].map((each) => (isObject(each) && #list in each ? each.#list : undefined));
+    return a !== undefined && a.length === b?.length && a.every((member, offset) => Object.is(member, b[offset]));
+  }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function propertiesOf(holder: object): readonly Entry[] {
+  return Object.keys(holder).map((name) => [name, Object.getOwnPropertyDescriptor(holder, name)?.value]);
+}
+
+function isPlainData(value: unknown): value is object {
+  if (!isObject(value)) return false;
   return inspectProvider(
     () =>
       Array.isArray(value) ||

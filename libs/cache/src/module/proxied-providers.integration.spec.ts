@@ -120,7 +120,7 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
         const { body, warnings } = await startWith(hidden, change);
 
         expect([await body(name), await body(name)]).toEqual([1, 2].map((call) => ({ call, isHidden })));
-        expect(warnings()).toEqual([expect.stringMatching(/because "state(\.\w+)?\.0" changed/)]);
+        expect(warnings()).toEqual([expect.stringMatching(/because "state\.(0|\w+\.members)" changed/)]);
       });
 
       it('has hits if the handler leaves the members as they are', async () => {
