@@ -1,4 +1,4 @@
-import { chmod, type FileHandle, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, chown, type FileHandle, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -22,7 +22,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-async function failOnce(method: 'appendFile' | 'datasync' | 'chmod'): Promise<void> {
+async function failOnce(method: 'appendFile' | 'datasync' | 'chmod' | 'chown'): Promise<void> {
   const handle = await open(path);
   await handle.close();
   jest.spyOn(Object.getPrototypeOf(handle) as FileHandle, method).mockRejectedValueOnce(noSpace);
@@ -45,6 +45,19 @@ describe('a rewrite of a CSV copy', () => {
 
     await rewrite();
     expect(await contents()).toEqual([['copy.csv'], 'new']);
+  });
+
+  it('keeps the group, and is written even if that is not permitted [needs POSIX file modes]', async () => {
+    // Root may choose any group, and another user any of their own.
+    const gid = process.getuid?.() === 0 ? 50 : Math.max(...(process.getgroups?.() ?? []));
+    await chown(path, -1, gid);
+
+    await rewrite();
+    const kept = (await stat(path)).gid;
+    await failOnce('chown');
+    await rewrite();
+
+    expect([kept, await contents()]).toEqual([gid, [['copy.csv'], 'new']]);
   });
 
   it('leaves only the old file if the new content is discarded', async () => {

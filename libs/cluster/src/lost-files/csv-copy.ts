@@ -5,13 +5,18 @@ import { nodeFileOps } from '@quorumkit/leader/internal';
 const retryDelayMs = 1_000;
 const rewriteDelayMsMax = 30_000;
 
+interface Permissions {
+  readonly mode: number;
+  readonly gid: number;
+}
+
 /**
  * The file operations on a readable copy of a service's state, such as `orders.csv`. A file that replaces the copy gets
  * the same permissions, because an operator may have restricted or granted access.
  */
 export class CsvCopy {
-  /** The mode of the archived file, for the file that succeeds it. */
-  private archivedMode: number | undefined;
+  /** The permissions of the archived file, for the file that succeeds it. */
+  private archived: Permissions | undefined;
   /** The number of consecutive rewrites that failed, and the error of the last one. */
   private failedRewrites: { readonly count: number; readonly error: unknown } | undefined;
 
@@ -24,14 +29,14 @@ export class CsvCopy {
   /** Opens the file for reading and writing at any position. A missing file is created, with its folder. */
   async open(): Promise<FileHandle> {
     await mkdir(dirname(this.path), { recursive: true });
-    const exists = (await modeOf(this.path)) !== undefined;
-    return exists ? open(this.path, 'r+') : this.create(this.path, this.archivedMode);
+    const exists = (await permissionsOf(this.path)) !== undefined;
+    return exists ? open(this.path, 'r+') : this.create(this.path, this.archived);
   }
 
   /** Renames the file, because it has data that would otherwise be lost. Resolves to a message for the log. */
   async archive(cause = 'has data that the log lacks, as after a restore or a power failure'): Promise<string> {
     const archive = this.path.replace(/(\.csv)?$/, `-${new Date().toISOString().replaceAll(':', '')}.csv`);
-    this.archivedMode = await modeOf(this.path);
+    this.archived = await permissionsOf(this.path);
     await rename(this.path, archive);
     return `${this.path} ${cause}. It was renamed to ${archive}, and is written again.`;
   }
@@ -45,7 +50,7 @@ export class CsvCopy {
     const temporary = `${this.path}.tmp`;
     try {
       await rm(temporary, { force: true });
-      const file = await this.create(temporary, (await modeOf(this.path)) ?? this.archivedMode);
+      const file = await this.create(temporary, (await permissionsOf(this.path)) ?? this.archived);
       try {
         if ((await write(file)) === 'discard') return;
         await file.datasync();
@@ -74,18 +79,21 @@ export class CsvCopy {
     return Math.min(retryDelayMs * 2 ** (failed.count - 1), rewriteDelayMsMax);
   }
 
-  private async create(path: string, mode: number | undefined): Promise<FileHandle> {
-    const file = await open(path, constants.O_RDWR | constants.O_CREAT, mode ?? this.defaultMode);
-    // Restore the permissions that the umask removed. Some file systems reject this, which is no reason not to write.
-    if (mode !== undefined) await file.chmod(mode).catch(() => undefined);
+  private async create(path: string, permissions: Permissions | undefined): Promise<FileHandle> {
+    const file = await open(path, constants.O_RDWR | constants.O_CREAT, permissions?.mode ?? this.defaultMode);
+    if (permissions === undefined) return file;
+    // Restore the group, and the bits that the umask removed. If the system rejects that, the file is still written.
+    await file.chown(-1, permissions.gid).catch(() => undefined);
+    await file.chmod(permissions.mode).catch(() => undefined);
     return file;
   }
 }
 
-/** Resolves to the permission bits of a file, or to undefined if the file does not exist. */
-async function modeOf(path: string): Promise<number | undefined> {
+/** Resolves to undefined if the file does not exist. */
+async function permissionsOf(path: string): Promise<Permissions | undefined> {
   try {
-    return (await stat(path)).mode & 0o777;
+    const { mode, gid } = await stat(path);
+    return { mode: mode & 0o777, gid };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
