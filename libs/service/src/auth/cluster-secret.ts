@@ -9,7 +9,7 @@ export class ClusterSecretError extends Error {
   readonly definite = true;
 
   constructor(detail: string, options?: ErrorOptions) {
-    super(withVolumeAdvice(detail, options?.cause), options);
+    super(detail, options);
     this.name = 'ClusterSecretError';
   }
 }
@@ -51,7 +51,8 @@ async function readSecret(file: string, warn: ClusterSecretSource['warn']): Prom
     content = await readFile(file, 'utf8');
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new ClusterSecretError(`The cluster secret ${file} cannot be read: ${(cause as Error).message}`, { cause });
+    const message = `The cluster secret ${file} cannot be read: ${(cause as Error).message}`;
+    throw new ClusterSecretError(withVolumeAdvice(message, cause, process, 'readable'), { cause });
   }
   const { mode } = await stat(file);
   // Windows controls access with ACLs and reports the mode 666 for every writable file.
@@ -74,9 +75,7 @@ async function createSecret(file: string): Promise<void> {
   try {
     await mkdir(dirname(file), { recursive: true });
   } catch (cause) {
-    throw new ClusterSecretError(`The cluster secret's folder cannot be created: ${(cause as Error).message}`, {
-      cause,
-    });
+    throw cannotCreate("The cluster secret's folder", cause);
   }
   const draft = `${file}.${process.pid}.${randomBytes(6).toString('hex')}`;
   try {
@@ -84,14 +83,15 @@ async function createSecret(file: string): Promise<void> {
     await link(draft, file);
   } catch (cause) {
     // EEXIST means that another process created the file first, and its secret is used.
-    if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') {
-      throw new ClusterSecretError(`The cluster secret ${file} cannot be created: ${(cause as Error).message}`, {
-        cause,
-      });
-    }
+    if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cannotCreate(`The cluster secret ${file}`, cause);
   } finally {
     await rm(draft, { force: true });
   }
+}
+
+function cannotCreate(what: string, cause: unknown): ClusterSecretError {
+  const message = `${what} cannot be created: ${(cause as Error).message}`;
+  return new ClusterSecretError(withVolumeAdvice(message, cause), { cause });
 }
 
 function checked(secret: string, source: string): string {

@@ -15,6 +15,10 @@ describe('withVolumeAdvice', () => {
     );
   });
 
+  it('asks for no write access to a file that is only read', () => {
+    expect(withVolumeAdvice('Denied', { code: 'EACCES' }, inImage, 'readable')).toMatch(/must be readable for/);
+  });
+
   it('changes no message outside the image, or about another error', () => {
     expect(withVolumeAdvice('Denied', { code: 'EACCES' }, { ...inImage, env: {} })).toBe('Denied');
     expect(withVolumeAdvice('Full', { code: 'ENOSPC' }, inImage)).toBe('Full');
