@@ -1,4 +1,11 @@
 # Runs each process of the store in its own container. Start it with `docker compose up --build`.
+#
+# Put a shop's CURRENCY and RESTOCK into compose.override.yaml, for all five services. Otherwise they come from the shell,
+# and a start from a new shell turns restocking back on. Compose does not read .env.local. The override file takes
+# precedence over the shell, and `-f` skips it. docs/store/containers.md has an example.
+#
+# The catalog and the replicas listen on all addresses, because a container can rejoin the network with another address.
+# An override with host networking must set their HOST, or their ports are open to other machines.
 name: toystore
 
 x-service: &service
@@ -20,22 +27,26 @@ services:
     <<: *service
     build: . # builds the image for all services, because concurrent builds of one tag can fail with "image already exists"
     command: [apps/catalog/dist/main.js]
-    environment: { <<: *settings, HOST: catalog }
+    environment:
+      <<: *settings
+      HOST: 0.0.0.0
+      MEMBERS: &catalogs catalog=http://catalog:8082;1 # the URL that it advertises, which would otherwise follow HOST
+      CATALOG_MEMBERS: *catalogs # the `toystore` command recognizes a catalog by these equal lists
     volumes: [catalog:/data, secret:/secret]
   order-1:
     <<: *service
     command: [apps/order/dist/main.js]
-    environment: { <<: *settings, MEMBERS: *members, NODE_ID: order-1, HOST: order-1 }
+    environment: { <<: *settings, MEMBERS: *members, NODE_ID: order-1, HOST: 0.0.0.0 }
     volumes: [order-1:/data, secret:/secret]
   order-2:
     <<: *service
     command: [apps/order/dist/main.js]
-    environment: { <<: *settings, MEMBERS: *members, NODE_ID: order-2, HOST: order-2 }
+    environment: { <<: *settings, MEMBERS: *members, NODE_ID: order-2, HOST: 0.0.0.0 }
     volumes: [order-2:/data, secret:/secret]
   order-3:
     <<: *service
     command: [apps/order/dist/main.js]
-    environment: { <<: *settings, MEMBERS: *members, NODE_ID: order-3, HOST: order-3 }
+    environment: { <<: *settings, MEMBERS: *members, NODE_ID: order-3, HOST: 0.0.0.0 }
     volumes: [order-3:/data, secret:/secret]
   frontend:
     <<: *service

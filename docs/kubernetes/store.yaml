@@ -1,9 +1,13 @@
 # The toy store: three order replicas, three catalogs and two frontends. See ../store/kubernetes.md.
 #
+# It runs on one node, but needs three to survive the failure of any one. Check with `kubectl get pods -o wide` that no
+# node has two order replicas, two catalogs or both frontends.
+#
 # Adapt these parts to your cluster:
 # - `image` (three times): use a name that your nodes can pull, such as registry.example/toystore:1.
 # - The ConfigMap: add settings for all processes, such as LAB_PAGE: 'off' for a public store.
 # - `storage`: if your storage cannot expand volumes, raise the size before they are created.
+# - `minDomains` (twice): uncomment it to leave a replica Pending rather than let it share a node with another.
 # - `fsGroup`: remove it on OpenShift, which assigns groups itself.
 #
 # `minReadySeconds` cannot replace the readiness probes' `initialDelaySeconds`. `kubectl drain` ignores it, and so do
@@ -41,8 +45,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
-      topologySpreadConstraints: # spreads the pods, so that a node failure affects only one
+      topologySpreadConstraints: # with three nodes, a node failure affects only one of these pods
         - maxSkew: 1
+          # minDomains: 3
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           labelSelector: { matchLabels: { app: order } }
@@ -98,8 +103,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
-      topologySpreadConstraints: # spreads the pods, so that a node failure affects only one
+      topologySpreadConstraints: # with three nodes, a node failure affects only one of these pods
         - maxSkew: 1
+          # minDomains: 3
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           labelSelector: { matchLabels: { app: catalog } }

@@ -2,6 +2,7 @@
 # Replaces the data of one stopped member with the export on standard input. It runs in a container that has the
 # member's volume and settings, and its argument is the member's name, such as order-1. See containers.md.
 # If it is interrupted, run it again before you start the member.
+# It calls the lab by its path, because the images of 0.9.0 and earlier have no `toystore` command.
 set -eu
 if [ -n "${ENGINE:-}" ]; then
   echo 'This store is on PostgreSQL or etcd. Nothing was changed. See docs/store/database.md#restore-a-store-on-a-server.' >&2

@@ -18,6 +18,7 @@ const readersFiles = [
   'data/var/order-1/service.log',
   'docs/three-machines/store.env',
   'shop.toystore',
+  'toys.csv',
   'shoppers/client-1.csv',
   '../submissions/a/raft.ts',
 ];

@@ -15,7 +15,7 @@ const outputBytesMax = 64 * 1024 * 1024;
  */
 const idleSecondsMax = 2400;
 /** Resource limits that a container can be granted even if the engine itself runs in a container. */
-const ulimits = { nofile: { soft: 1024, hard: 4096 }, nproc: { soft: 1024, hard: 4096 } };
+export const ulimits = { nofile: { soft: 1024, hard: 4096 }, nproc: { soft: 1024, hard: 4096 } };
 
 /** Whether Podman, runc and Docker Compose are installed. Compose uses Podman as its engine. */
 export async function canRunContainers(): Promise<boolean> {
@@ -25,7 +25,8 @@ export async function canRunContainers(): Promise<boolean> {
 
 /**
  * A Podman instance that keeps its images, containers and settings in one folder, and runs on a machine of the test
- * network. The containers use that machine's network instead of one that Docker would create.
+ * network. A container uses that machine's network, unless Compose gives it a bridge network, which needs netavark,
+ * aardvark-dns and iptables.
  */
 export class ContainerEngine {
   private constructor(
@@ -42,7 +43,8 @@ export class ContainerEngine {
     await writeFile(
       join(folder, 'containers.conf'),
       `[containers]\nnetns = "host"\ndefault_ulimits = [${limits.join(', ')}]\n` +
-        '[engine]\nruntime = "runc"\ncgroup_manager = "cgroupfs"\nevents_logger = "file"\n',
+        '[engine]\nruntime = "runc"\ncgroup_manager = "cgroupfs"\nevents_logger = "file"\n' +
+        `[network]\nnetwork_backend = "netavark"\nnetwork_config_dir = "${folder}/networks"\n`,
     );
     const socket = `unix://${folder}/engine.sock`;
     const env = {
@@ -83,10 +85,7 @@ export class ContainerEngine {
     return stdout;
   }
 
-  /**
-   * Writes a Compose override file that puts the services on the machine's network, and returns its path. Compose's own
-   * networks need more privileges than a test machine grants.
-   */
+  /** Writes a Compose override file that puts the services on the machine's network, and returns its path. */
   async networkOverride(services: readonly string[]): Promise<string> {
     const shared = { network_mode: 'host', extra_hosts: services.map((name) => `${name}:127.0.0.1`), ulimits };
     const path = join(this.folder, `${services.join('-')}.json`);

@@ -21,6 +21,7 @@ export const hasApiServer =
   hasEtcd &&
   spawnSync('kube-apiserver', ['--version']).status === 0 &&
   spawnSync('kube-controller-manager', ['--version']).status === 0 &&
+  spawnSync('kube-scheduler', ['--version']).status === 0 &&
   spawnSync('kubectl', ['version', '--client']).status === 0;
 
 /** With the `restricted` Pod Security level, violating pods are rejected and their workloads cause a warning. */
@@ -37,6 +38,7 @@ const namespace = {
 export class ApiServer {
   readonly namespace = namespace.metadata.name;
   private controllers: ChildProcess | undefined;
+  private scheduler: ChildProcess | undefined;
 
   private constructor(
     private readonly etcd: TestServer,
@@ -117,7 +119,15 @@ export class ApiServer {
     this.controllers = startGuarded(program, join(this.folder, 'controllers.log'));
   }
 
+  /** Starts the real scheduler, which assigns pods to the Node objects that a test has created. */
+  startScheduler(): void {
+    const kubeconfig = `--kubeconfig=${join(this.folder, 'kubeconfig')}`;
+    const program = ['kube-scheduler', kubeconfig, '--leader-elect=false', '--secure-port=0'];
+    this.scheduler = startGuarded(program, join(this.folder, 'scheduler.log'));
+  }
+
   async stop(): Promise<void> {
+    if (this.scheduler) await stopGuarded(this.scheduler);
     if (this.controllers) await stopGuarded(this.controllers);
     await stopGuarded(this.guard);
     await this.etcd.dispose();

@@ -2,9 +2,9 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { until } from '../store-under-test.js';
@@ -40,6 +40,7 @@ export class LoopbackCluster {
   static async start(objects: readonly KubernetesObject[], image: Image = {}): Promise<LoopbackCluster> {
     const cluster = new LoopbackCluster(await mkdtemp(join(tmpdir(), 'kubernetes-pods-')), image);
     try {
+      await cluster.installCommand();
       await cluster.replacePods(objects);
     } catch (error) {
       await cluster.stop();
@@ -96,6 +97,15 @@ export class LoopbackCluster {
     await rm(this.folder, { recursive: true, force: true });
   }
 
+  /** The image's `toystore` is a link to the lab. That file is not executable in a checkout, so a script starts it. */
+  private async installCommand(): Promise<void> {
+    const link = join(this.folder, 'toystore');
+    await symlink(join(checkout, 'tools/lab/dist/main.js'), link);
+    await mkdir(join(this.folder, 'bin'));
+    const script = `#!/bin/sh\nTOYSTORE_IMAGE=1 exec node ${link} "$@"\n`;
+    await writeFile(join(this.folder, 'bin/toystore'), script, { mode: 0o755 });
+  }
+
   private podsOf(objects: readonly KubernetesObject[]): Pods {
     return new Pods(objects, (number) => `${this.network}.${number + 1}`);
   }
@@ -122,7 +132,7 @@ export class LoopbackCluster {
       isVolume(value) ? this.volumeOf(pod.name) : value,
     ]);
     return {
-      PATH: process.env['PATH'],
+      PATH: [join(this.folder, 'bin'), process.env['PATH']].join(delimiter),
       ...(Object.fromEntries(env) as NodeJS.ProcessEnv),
       // A real pod has its own network interfaces. These processes share them, so each binds to its own address.
       HOST: pod.address,

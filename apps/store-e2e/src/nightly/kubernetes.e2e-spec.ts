@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
@@ -71,6 +71,30 @@ if (!isPossible)
       ]);
     } finally {
       await cluster.stop();
+    }
+  }, 300_000);
+
+  it('imports and corrects toys, and takes the backup that precedes an upgrade', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'kubernetes-toys-'));
+    const cluster = await LoopbackCluster.start(await objectsOf('store'));
+    const follow = (step: string): Promise<unknown> => {
+      const script = backupScript(`kubernetes-${step}`, folder).replace('toys.csv', join(folder, 'toys.csv'));
+      return server.run(`${cluster.kubectlFunction()}\n${script}`, checkout);
+    };
+    try {
+      await writeFile(join(folder, 'toys.csv'), 'name,quantity,price\nrobot,3,10.00\n');
+
+      await follow('toys');
+      await follow('upgrade-backup');
+
+      const toys = await cluster.exec('frontend-0', 'toystore toys export -');
+      expect(toys).toContain('robot,3,10.00');
+      expect(toys).toContain('tux,40,19.99');
+      expect(toys).not.toContain('fox');
+      expect(await readFile(join(folder, 'upgrade.toystore'), 'utf8')).toContain('robot');
+    } finally {
+      await cluster.stop();
+      await rm(folder, { recursive: true, force: true });
     }
   }, 300_000);
 
@@ -199,7 +223,7 @@ if (!isPossible)
         await sell('saved');
         await inPods('backup');
         await sell('lost');
-        await cluster.exec('frontend-0', 'env | node tools/lab/dist/main.js verify --env /dev/stdin');
+        await cluster.exec('frontend-0', 'toystore verify');
         await cluster.replacePods([]);
         for (const pod of ['order-1', 'order-2', 'catalog-0', 'catalog-2'])
           await rm(cluster.volumeOf(pod), { recursive: true });
