@@ -58,8 +58,8 @@ export const schema = {
    * Whether sold-out toys are [restocked](docs/store/catalog.md#currency-and-restocking). `--no-restock` turns it off
    * for one start.
    *
-   * With several catalogs, set it on all of them, because the leader restocks. `docker compose` takes it from your
-   * shell, and Kubernetes from the ConfigMap.
+   * With several catalogs, set it on all of them, because the leader restocks. `docker compose` takes it from
+   * `compose.override.yaml`, or else from your shell. Kubernetes takes it from the ConfigMap.
    */
   isRestocking: flag('RESTOCK', { default: true }),
   /** How often sold-out toys are restocked. */
