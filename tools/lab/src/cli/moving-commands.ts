@@ -11,6 +11,7 @@ import { defaultDataDir } from '../store/defaults.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { containerSettings, type EnvironmentFile, settingsName, typedEnvironmentFile } from './environment-file.js';
+import { importHint } from './import-hint.js';
 import { offlineExportLines, reconciliationLines } from './export-lines.js';
 import { typedFile, typedPath } from './typed-path.js';
 
@@ -94,7 +95,10 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
           ...(previous
             ? [`The file's previous export may have data that this one lacks, and was saved as ${previous}.`]
             : []),
-          `To create a store from this file: npm run lab -- import ${isStreamed ? 'FILE' : shellWord(file)} ${typeof env === 'string' ? `--env ${shellWord(env)} ` : ''}--data-dir DIR`,
+          importHint({
+            file: isStreamed ? undefined : file,
+            environmentFile: typeof env === 'string' ? env : undefined,
+          }),
         ].join('\n');
       if (options.offline) {
         const report = await exportOffline({
