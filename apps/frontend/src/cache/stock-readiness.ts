@@ -12,7 +12,8 @@ const probedName = 'readiness-probe';
 
 /**
  * The check `catalog` of `/health/ready`. A slow link can cost the cache its lease while reads still succeed, so a
- * frontend without a lease is ready until a read fails. It sends reads of its own, because shoppers may send none.
+ * frontend that has lost its lease is ready until a read fails. One that never had a lease is ready shortly after its
+ * first successful read. It sends reads of its own, because shoppers may send none.
  */
 @Injectable()
 export class StockReadiness implements OnModuleInit {
