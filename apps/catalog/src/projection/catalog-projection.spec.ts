@@ -74,7 +74,7 @@ describe('CatalogProjection (writes catalog.csv)', () => {
     expect([created.mode & 0o777, (await stat(path)).mode & 0o777]).toEqual([0o600, 0o664]);
   });
 
-  it('waits longer after each failed rewrite, and succeeds later', async () => {
+  it('retries a failed rewrite every second, and succeeds later', async () => {
     const obstacle = join(folder, 'catalog.csv.tmp');
     await mkdir(obstacle);
     const timers = jest.spyOn(globalThis, 'setTimeout').mockReturnValue({ unref: () => undefined } as never);
@@ -88,7 +88,7 @@ describe('CatalogProjection (writes catalog.csv)', () => {
     await rmdir(obstacle);
     await projection.onApplicationShutdown();
 
-    expect(timers.mock.calls.map(([, delayMs]) => delayMs)).toEqual([1_000, 1_000, 2_000, 4_000]);
+    expect(timers.mock.calls.map(([, delayMs]) => delayMs)).toEqual([1_000, 1_000, 1_000, 1_000]);
     expect(await rows()).toEqual([`tux,2,1.00${gaps}`]);
   });
 });

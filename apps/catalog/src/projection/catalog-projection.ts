@@ -22,8 +22,6 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
   private readonly logger = new Logger(CatalogProjection.name);
   private readonly path: string;
   private readonly csv: CsvCopy;
-  /** The time before the next write, which is longer than the interval after repeated failures. */
-  private delayMs = writeIntervalMs;
   private isStale = true;
   private isRunning = false;
   private isFailing = false;
@@ -62,7 +60,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
         this.timer = undefined;
         if (this.isStale) this.schedule();
       });
-    }, this.delayMs);
+    }, writeIntervalMs);
     this.timer.unref();
   }
 
@@ -97,9 +95,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
       await this.csv.rewrite((file) => file.writeFile(text));
       await writeFile(`${this.path}.index`, `${index}\n`);
       this.isFailing = false;
-      this.delayMs = writeIntervalMs;
     } catch (error) {
-      this.delayMs = this.csv.retryDelayMsAfter(error);
       this.isStale = true;
       if (!this.isFailing) this.logger.error(`${this.path} could not be updated and is out of date: ${String(error)}`);
       this.isFailing = true;
