@@ -17,7 +17,7 @@ import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
 
 const REPLICA_PARTS = Symbol('REPLICA_PARTS');
 
-/** Creates all parts at once, as one `OrderReplicaParts` object. */
+/** Creates all parts together, as one `OrderReplicaParts` object. */
 const allPartsProvider: Provider = {
   provide: REPLICA_PARTS,
   inject: [

@@ -216,7 +216,7 @@ export class RouteRequest implements Exchange {
   /**
    * Responds after a lookup that produced no entry. If the load's result or error belongs to one client, the request
    * that ran the load receives it, and each request that waited for the same load runs the handler itself. A request
-   * whose outcome nobody awaits receives a 503 instead, so that a failing source gets no further work.
+   * whose outcome no caller awaits receives a 503 instead, so that a failing source gets no further work.
    */
   respondWithoutEntry(error: unknown): unknown {
     const { runtime, request } = this;
