@@ -94,7 +94,7 @@ if (!hasPostgres || !hasEtcd)
       ['backup', 'move', 'export-stopped', 'restore', 'move', 'engine-restore', 'engine-backup', 'move', 'restore'],
     ],
     ['store/catalog.md', ['corrections']],
-    ['upgrading.md', ['upgrade', 'rollback']],
+    ['store/upgrade.md', ['upgrade', 'rollback']],
   ])(
     'the shell commands in %s work when they are run in the documented order',
     async (_pages, names) => {
