@@ -48,7 +48,7 @@ export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): P
     columns: ['orders before', 'orders/s', 'p50 ms', 'p99 ms', 'replica MB', 'catalog MB', 'restart ms', 'catch-up ms'],
     rows: [shoppers, orders].map((count, place) => [
       count.toLocaleString('en-US'),
-      ...Object.values(rows[place] as Figures).map(round),
+      ...Object.values(rows[place] as Figures).map((figure) => round(figure)),
     ]),
     goals: [
       {
