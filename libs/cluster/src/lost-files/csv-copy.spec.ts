@@ -109,6 +109,19 @@ describe.each([
     expect((await mode()).toString(8)).toBe(octal);
   });
 
+  it.each([
+    ['640', '600'],
+    ['664', '644'],
+    ['604', '604'],
+  ])('changes from %s to %s if chown fails, so that another group gains no access', async (before, after) => {
+    await chmod(path, before);
+    await failOnce('chown');
+
+    await replace();
+
+    expect((await mode()).toString(8)).toBe(after);
+  });
+
   it('stays private, and the content is written, if chmod fails', async () => {
     await chmod(path, 0o600);
     await failOnce('chmod');

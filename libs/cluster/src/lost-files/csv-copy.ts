@@ -80,13 +80,24 @@ export class CsvCopy {
   }
 
   private async create(path: string, permissions: Permissions | undefined): Promise<FileHandle> {
-    const file = await open(path, constants.O_RDWR | constants.O_CREAT, permissions?.mode ?? this.defaultMode);
-    if (permissions === undefined) return file;
+    const flags = constants.O_RDWR | constants.O_CREAT;
+    if (permissions === undefined) return open(path, flags, this.defaultMode);
+    const { mode, gid } = permissions;
+    const initialMode = withoutGroupPrivileges(mode);
+    const file = await open(path, flags, initialMode);
     // Restore the group, and the bits that the umask removed. If the system rejects that, the file is still written.
-    await file.chown(-1, permissions.gid).catch(() => undefined);
-    await file.chmod(permissions.mode).catch(() => undefined);
+    const finalMode = await file.chown(-1, gid).then(
+      () => mode,
+      () => initialMode,
+    );
+    await file.chmod(finalMode).catch(() => undefined);
     return file;
   }
+}
+
+/** Returns the mode for a file that has another group than the intended one. That group gets no more than all others. */
+function withoutGroupPrivileges(mode: number): number {
+  return mode & (0o707 | ((mode & 0o007) << 3));
 }
 
 /** Resolves to undefined if the file does not exist. */
