@@ -26,7 +26,7 @@ if (!hasPostgres || !hasEtcd)
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'toystore-operations-'));
-    for (const name of ['backup', 'data']) await mkdir(join(folder, name));
+    await mkdir(join(folder, 'backup'));
     servers = await Promise.all([startPostgres(), startEtcd()]);
   }, 120_000);
   afterAll(async () => {
@@ -39,10 +39,10 @@ if (!hasPostgres || !hasEtcd)
   function adaptCommand(line: string): string {
     const [postgres = '', etcd = ''] = servers.map(({ url }) => url);
     return line
-      .replaceAll(/\$\(date \+%F\)|DATE/g, 'today')
+      .replaceAll(/\$\(date \+%F-%H%M%S\)|DATE/g, 'today')
       .replaceAll(/postgres:\/\/\S+/g, postgres)
       .replaceAll(/etcd:\/\/\S+/g, etcd)
-      .replaceAll(/(?<=[ "])(?:\/backup|shop\.toystore|data\/given-up)/g, (path) => join(folder, path))
+      .replaceAll(/(?<=[ "])(?:\/backup|shop\.toystore)/g, (path) => join(folder, path))
       .replaceAll('data/var', store?.dataDir ?? '');
   }
 
