@@ -83,6 +83,16 @@ export class LeaderTerm {
     return false;
   }
 
+  /** @deprecated Use `tryCall`. */
+  call<T>(send: (call: CatalogCall) => Promise<T | false>, deadlineMs: number): Promise<T | false> {
+    return this.tryCall(send, deadlineMs);
+  }
+
+  /** @deprecated Use `failAttempt`. */
+  rejected(result: Parameters<LeaderTerm['failAttempt']>[0]): false {
+    return this.failAttempt(result);
+  }
+
   /**
    * Proposes the command, and retries until it is committed or the term is over.
    *
