@@ -15,7 +15,7 @@ import { findHit } from './hit.js';
 import { ResponseExposure } from './response-exposure.js';
 import { admit, type GuardedRoute } from './route-guards.js';
 import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.js';
-import { isRoutedAsDeclared } from './routed-handler.js';
+import { handlerForGuards } from './routed-handler.js';
 
 /**
  * Mounts the fast path as a Fastify hook. The hook sends the same headers and bytes as the interceptor, but bypasses
@@ -48,13 +48,10 @@ export class FastifyFastPath implements OnModuleInit {
       if (skipped.length > 0) throw new FastPathRefusedError(route.name, skipped);
     }
     // If two controllers inherit a handler, its routes share one options object, so the hook could not distinguish them.
-    // The survey reads the class, so the hook would also skip a guard that only the routed handler has.
     const isServable = (route: CachedRoute): boolean =>
-      !isWrapped(route) &&
-      isRoutedAsDeclared(route) &&
-      all.filter(({ options }) => options === route.options).length === 1;
-    this.mount('onRequest', required.filter(isServable));
-    this.mount('preHandler', optional.filter(isServable));
+      !isWrapped(route) && all.filter(({ options }) => options === route.options).length === 1;
+    this.mount('onRequest', required.filter(isServable).flatMap(asServed));
+    this.mount('preHandler', optional.filter(isServable).flatMap(asServed));
   }
 
   /** Returns whether the fast path's Fastify hook can do everything that Nest would do for a hit on this route. */
@@ -64,14 +61,12 @@ export class FastifyFastPath implements OnModuleInit {
     return guards !== undefined && isPlain && this.survey.isCachedAlone(route);
   }
 
-  private mount(stage: EarlyStage, routes: readonly CachedRoute[]): void {
+  private mount(stage: EarlyStage, routes: readonly ServedRoute[]): void {
     if (routes.length === 0) return;
     // Skip routes that declare a content type other than JSON. Fastify would reject an object there, and objects are
     // the only values that the hook serves.
     const forJson = routes.filter(({ declared }) => isForJson(declared));
-    // `guards` is undefined here only for a request-scoped route with `fastPath: true`, and `onModuleInit` has checked
-    // that such a route has no guards.
-    const servedRoutes = new Map(forJson.map((route) => [route.options, { ...route, guards: route.guards ?? [] }]));
+    const servedRoutes = new Map(forJson.map((route) => [route.options, route]));
     const hook = hookFor(this.cache.runtime, this.exposure, servedRoutes);
     this.fastifyRoutes.addHook(stage, hook);
     this.fastifyRoutes.whenReady(() => {
@@ -86,6 +81,14 @@ export class FastifyFastPath implements OnModuleInit {
 }
 
 type ServedRoute = CachedRoute & GuardedRoute;
+
+/** Returns the route as the hook serves it, or nothing if the hook could not run its guards as Nest does. */
+function asServed(route: CachedRoute): readonly ServedRoute[] {
+  const handler = handlerForGuards(route);
+  // `guards` is undefined here only for a request-scoped route with `fastPath: true`, and `onModuleInit` has checked
+  // that such a route has no guards.
+  return handler === undefined ? [] : [{ ...route, handler, guards: route.guards ?? [] }];
+}
 
 /** The arguments of one call of the hook, with the request's route and key. */
 interface HookCall {

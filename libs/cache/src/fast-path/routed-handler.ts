@@ -1,3 +1,13 @@
+import {
+  GUARDS_METADATA,
+  HEADERS_METADATA,
+  HTTP_CODE_METADATA,
+  INTERCEPTORS_METADATA,
+  REDIRECT_METADATA,
+  RENDER_METADATA,
+} from '@nestjs/common/constants.js';
+
+import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import type { ControllerMethod } from './route-survey.js';
 
 /**
@@ -11,12 +21,29 @@ export function routedHandlerOf(route: ControllerMethod): object {
   return Object(Reflect.get(instanceOf(route), route.methodName)) as object;
 }
 
-/** Whether the routed handler (see `routedHandlerOf`) has the same metadata as the method of the controller's class. */
-export function isRoutedAsDeclared(route: ControllerMethod): boolean {
+/** The metadata from which `RouteSurvey` learns what Nest does for a hit. Guards may read any other key. */
+const surveyedKeys: readonly unknown[] = [
+  cachedMetadata,
+  GUARDS_METADATA,
+  INTERCEPTORS_METADATA,
+  HTTP_CODE_METADATA,
+  HEADERS_METADATA,
+  REDIRECT_METADATA,
+  RENDER_METADATA,
+];
+
+/**
+ * Returns the handler that Nest passes to the route's guards (see `routedHandlerOf`). Returns undefined if that handler
+ * is uncertain, or if the survey, which reads the method of the controller's class, does not describe it.
+ */
+export function handlerForGuards(route: ControllerMethod): object | undefined {
   const routed = routedHandlerOf(route);
-  return [routed, route.handler]
-    .flatMap((each): unknown[] => Reflect.getMetadataKeys(each))
-    .every((key) => Object.is(Reflect.getMetadata(key, routed), Reflect.getMetadata(key, route.handler)));
+  const isSame = (key: unknown): boolean =>
+    Object.is(Reflect.getMetadata(key, routed), Reflect.getMetadata(key, route.handler));
+  if (!isReplacedOnInstance(route)) return surveyedKeys.every(isSame) ? routed : undefined;
+  // Nest may have registered the route before or after the replacement, so the two functions must be interchangeable.
+  const allKeys = [routed, route.handler].flatMap((each): unknown[] => Reflect.getMetadataKeys(each));
+  return allKeys.every(isSame) ? route.handler : undefined;
 }
 
 /** Whether the controller's instance has its own function in place of the method. This does not read the method. */
