@@ -13,6 +13,13 @@ import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.mo
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
 type Methods = Record<string, object>;
+interface Setup {
+  hook: string;
+  isInstrumented: boolean;
+  role?: string;
+  isReplacedInConstructor?: boolean;
+  isUnguarded?: boolean;
+}
 type Change = (name: string, places: { instance: Methods; prototype: Methods }) => void;
 
 /** Admits only the `User-Agent`, which is not part of the key, that the handler's metadata names, if it names one. */
@@ -28,10 +35,11 @@ const decorating =
   (name, places) =>
     void decorator(places[place], name, { value: places[place][name] });
 
-const replacingWithout =
-  (omitted: string): Change =>
+/** Puts a function with the method's metadata, except for one key, on the instance. */
+const replacing =
+  (omitted?: string): Change =>
   (name, { instance, prototype }) => {
-    const copy = () => [];
+    const copy = () => (prototype[name] as () => unknown)();
     for (const key of Reflect.getMetadataKeys(prototype[name] as object))
       if (key !== omitted) Reflect.defineMetadata(key, Reflect.getMetadata(key, prototype[name] as object), copy);
     instance[name] = copy;
@@ -42,10 +50,14 @@ describe('a hit on Fastify, if a lifecycle hook changes the handler after Nest h
   afterEach(() => void intercepted.mockClear());
 
   /** Applies the change to two equal routes, of which only one may use the fast path, and requests hits from both. */
-  async function compare(change: Change, shop: { hook: string; isInstrumented: boolean; role?: string }) {
+  async function compare(change: Change, shop: Setup) {
     @Controller()
     @UseInterceptors(CacheInterceptor)
     class Shop {
+      constructor() {
+        const places = { instance: this, prototype: Shop.prototype };
+        if (shop.isReplacedInConstructor) for (const name of ['fast', 'slow']) replacing()(name, places as never);
+      }
       @Get('fast') @SetMetadata('role', shop.role) @Cached({ public: true }) fast() {
         return versioned([], { epoch: 1, sequence: 4 });
       }
@@ -67,7 +79,7 @@ describe('a hit on Fastify, if a lifecycle hook changes the handler after Nest h
       {
         imports: [{ module: Changing, global: true }, cache],
         controllers: [Shop],
-        providers: [{ provide: APP_GUARD, useValue: roleGuard }],
+        providers: shop.isUnguarded ? [] : [{ provide: APP_GUARD, useValue: roleGuard }],
       },
       // Only ObserveModule sends telemetry, and this application does not import it.
       shop.isInstrumented ? { instrument: createObserveModule().ObserveInstrument as never } : {},
@@ -102,10 +114,25 @@ describe('a hit on Fastify, if a lifecycle hook changes the handler after Nest h
       });
 
       it("admits whom Nest admits if the instance gets a copy of the method without the guard's metadata", async () => {
-        const { fast, slow } = await compare(replacingWithout('role'), { hook, isInstrumented, role: 'admin' });
+        const { fast, slow } = await compare(replacing('role'), { hook, isInstrumented, role: 'admin' });
 
         expect(fast).toEqual(slow);
         expect(fast[1]?.statusCode).toBe(403);
+      });
+
+      it("admits whom Nest admits if the constructor's copy of the method is restricted", async () => {
+        const shop = { hook, isInstrumented, isReplacedInConstructor: true };
+
+        const { fast, slow } = await compare(decorating('instance', SetMetadata('role', 'admin')), shop);
+
+        expect(fast).toEqual(slow);
+        expect(fast[1]?.statusCode).toBe(403);
+      });
+
+      it('keeps the fast path of a route without guards whose method is replaced by a copy', async () => {
+        const { usesFastPath } = await compare(replacing('role'), { hook, isInstrumented, isUnguarded: true });
+
+        expect(usesFastPath).toBe(true);
       });
     });
   });

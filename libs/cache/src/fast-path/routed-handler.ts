@@ -8,7 +8,7 @@ import {
 } from '@nestjs/common/constants.js';
 
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
-import type { ControllerMethod } from './route-survey.js';
+import type { CachedRoute, ControllerMethod } from './route-survey.js';
 
 /**
  * Returns the function from which Nest has read the route's metadata. Nest takes it from the controller's instance,
@@ -36,14 +36,13 @@ const surveyedKeys: readonly unknown[] = [
  * Returns the handler that Nest passes to the route's guards (see `routedHandlerOf`). Returns undefined if that handler
  * is uncertain, or if the survey, which reads the method of the controller's class, does not describe it.
  */
-export function handlerForGuards(route: ControllerMethod): object | undefined {
+export function handlerForGuards(route: CachedRoute): object | undefined {
+  // Nest may have registered the route before or after the replacement.
+  if (isReplacedOnInstance(route) && (route.guards ?? []).length > 0) return undefined;
   const routed = routedHandlerOf(route);
   const isSame = (key: unknown): boolean =>
     Object.is(Reflect.getMetadata(key, routed), Reflect.getMetadata(key, route.handler));
-  if (!isReplacedOnInstance(route)) return surveyedKeys.every(isSame) ? routed : undefined;
-  // Nest may have registered the route before or after the replacement, so the two functions must be interchangeable.
-  const allKeys = [routed, route.handler].flatMap((each): unknown[] => Reflect.getMetadataKeys(each));
-  return allKeys.every(isSame) ? route.handler : undefined;
+  return surveyedKeys.every(isSame) ? routed : undefined;
 }
 
 /** Whether the controller's instance has its own function in place of the method. This does not read the method. */
