@@ -17,7 +17,7 @@ beforeAll(async () => void (oldRelease = await installOldRelease()));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe.each(['old old old', 'old old new', 'old new new', 'new old old', 'new new old'])(
-  'instances of release 0.9.0 and of this release (%s, the first leads)',
+  'instances of release 0.10.0 and of this release (%s, the first leads)',
   (releases) => {
     it.each(['set', 'get, then set', 'del', 'mutate'] as const)(
       'have no stale value after %s on any of them',
@@ -74,7 +74,7 @@ async function staleReads(releases: string, path: WritePath): Promise<string[]> 
 async function installOldRelease(): Promise<Release> {
   const release = join(folder, 'release');
   mkdirSync(release);
-  execFileSync('tar', ['-xzf', inWorkspace('apps/store-e2e/fixtures/release-11.tar.gz'), '-C', release]);
+  execFileSync('tar', ['-xzf', inWorkspace('apps/store-e2e/fixtures/release-12.tar.gz'), '-C', release]);
   symlinkSync(inWorkspace('node_modules'), join(folder, 'node_modules'));
   const load = (file: string) => import(pathToFileURL(join(release, 'node_modules/@quorumkit/cache/dist', file)).href);
   const { createCoherentKeyv } = await load('cache-manager/index.js');
@@ -93,7 +93,7 @@ async function installOldRelease(): Promise<Release> {
     const handleCall = instance.handleCall.bind(instance);
     // The release's transport, which the simulation replaces, rejects a call that fails this check.
     instance.handleCall = (term: number, call: unknown) => {
-      if (!isCall(JSON.parse(JSON.stringify(call)))) throw new Error(`0.9.0 rejects ${JSON.stringify(call)}`);
+      if (!isCall(JSON.parse(JSON.stringify(call)))) throw new Error(`0.10.0 rejects ${JSON.stringify(call)}`);
       return handleCall(term, call);
     };
     instance.start();

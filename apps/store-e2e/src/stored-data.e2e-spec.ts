@@ -48,6 +48,7 @@ const formats = [
   { format: 14, about: 'written by release 4c524f4, with a delivery', key: 'stored-0' },
   { format: 15, about: 'written by release eb51999, without the times of orders', key: 'stored-0' },
   { format: 16, about: 'written by release ecfd655, with the times of orders', key: 'stored-0' },
+  { format: 17, about: 'written by release 07f41ca', key: 'stored-0' },
 ];
 
 describe('a data folder that an earlier release has written', () => {

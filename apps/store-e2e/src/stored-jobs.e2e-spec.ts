@@ -315,3 +315,28 @@ for (const [place, isInstalled, open, due] of storagesWithFinishedRun) {
     },
   );
 }
+
+const storagesWithFutureRun = [
+  ['in a folder', true, () => folderFrom('jobs-10.tar.gz'), 1799125413168],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('07f41ca'), 1799125427756],
+] as const;
+
+for (const [place, isInstalled, open, dueMs] of storagesWithFutureRun) {
+  (isInstalled ? describe : describe.skip)(`the runs that the earlier release 07f41ca has stored ${place}`, () => {
+    it('keep the finished run in the history', async () => {
+      const clock = new ClockAfterStoring('2027-01-05T05:10:00Z');
+      const jobs = (await lead({ ...(await open()), clock }, Mails)).get(LeaderJobs);
+
+      expect(await jobs.history('mail', { id: 'first' })).toMatchObject([{ dueAt: new Date(dueMs), outcome: 'done' }]);
+    }, 120_000);
+
+    it('start the future run with its data when it is due', async () => {
+      const clock = new ClockAfterStoring('2099-01-01T00:00:00Z');
+      const { sent } = (await lead({ ...(await open()), clock }, Mails)).get(Mails);
+
+      await until('a run has run', () => Promise.resolve(sent.length > 0));
+
+      expect(sent).toEqual([{ to: 1 }]);
+    }, 120_000);
+  });
+}

@@ -17,6 +17,7 @@ const dumps = {
   '4c524f4': 'postgres-6.sql.gz',
   eb51999: 'postgres-7.sql.gz',
   ecfd655: 'postgres-8.sql.gz',
+  '07f41ca': 'postgres-9.sql.gz',
 };
 
 export type DumpedRelease = keyof typeof dumps;

@@ -15,6 +15,7 @@ const releases: Readonly<Record<string, number>> = {
   '0.7.0': 9,
   '0.8.0': 10,
   '0.9.0': 11,
+  '0.10.0': 12,
 };
 const compiler = fileURLToPath(new URL('compile-cache-tests.mjs', import.meta.url));
 /** Programs in this folder resolve the packages of this checkout. */

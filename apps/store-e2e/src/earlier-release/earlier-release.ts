@@ -12,10 +12,10 @@ const preload = fileURLToPath(new URL('select-release.cjs', import.meta.url));
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
 /**
- * The N in `fixtures/release-N.tar.gz` of the previous release (commit ecfd655), whose processes run alongside the
+ * The N in `fixtures/release-N.tar.gz` of the previous release (commit 07f41ca), whose processes run alongside the
  * tested ones during a rolling upgrade.
  */
-export const previousRelease = 11;
+export const previousRelease = 12;
 /** The N in `fixtures/release-N.tar.gz` of commit eb51999, the last release without the times of orders. */
 export const releaseEb51999 = 10;
 /** The N in `fixtures/release-N.tar.gz` of commit 261264a, the last release without deliveries. */

@@ -1,7 +1,7 @@
 // Packs a built checkout as an earlier release for the upgrade tests, without the files that no process loads:
 // `node apps/store-e2e/src/earlier-release/pack.mjs 4 [checkout]` writes `fixtures/release-4.tar.gz`.
-// The default is this checkout. Releases 1 to 11 are ee1dd80, 5c0d30e, 0bb942a, f488cf2, aecdfe7, 90fe840, ff3c7a8,
-// 261264a, 4c524f4, eb51999 and ecfd655.
+// The default is this checkout. Releases 1 to 12 are ee1dd80, 5c0d30e, 0bb942a, f488cf2, aecdfe7, 90fe840, ff3c7a8,
+// 261264a, 4c524f4, eb51999, ecfd655 and 07f41ca.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -34,7 +34,7 @@ export class OldMemberCheck {
 /** Builds the last part of an error message about a process whose release is too old to run alongside this one. */
 export function describeTooOld(who: string): string {
   return (
-    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.9.0). ` +
+    `the release of ${who} is too old. A rolling upgrade starts from the previous release (0.10.0). ` +
     'Older stores are upgraded through each release in turn, or are stopped first (docs/upgrading.md)'
   );
 }

@@ -91,7 +91,7 @@ describe('an order leader whose catalog runs a release that is too old for the c
 
     expect(result).toMatchObject({ kind: 'unavailable' });
     expect(warn).toHaveBeenCalledWith(
-      expect.stringMatching(/a catalog is too old.*previous release \(0\.9\.0\).*or are stopped first/),
+      expect.stringMatching(/a catalog is too old.*previous release \(0\.10\.0\).*or are stopped first/),
     );
     expect(group.entries).toEqual([]);
     catalog.knownVersion = 5;
