@@ -79,6 +79,7 @@ export { problemOf, type ProblemTranslation } from './problem/problem-of.js';
 export { ProblemFilter } from './problem/problem.filter.js';
 export { DataFolderError, type FolderOps, openDataFolder } from './run/data-folder.js';
 export { type HangUp, onHangUp } from './run/hang-up.js';
+export { requireNotRetired, RetiredStoreError, retirementFileName } from './run/retired-store.js';
 export { runService, type RunServiceOptions, serviceAppOptions, type ServiceRun } from './run/run-service.js';
 export { balancedDelayMs, shutdownDelay } from './run/shutdown-delay.js';
 export { dispatchStreamedCall } from './streams/dispatch-streamed-call.js';

@@ -46,12 +46,12 @@ describe('an owner who restores a store on one machine', () => {
     expect(await lab('status', '--check')).toMatchObject({ code: 0 });
   }, 120_000);
 
-  it('can cancel the start of the retired folder before a process runs', async () => {
+  it('cannot start the retired folder', async () => {
     await lab('export', backup, '--down');
     await store.end('SIGTERM');
 
     for (const start of [await cancelledStart(), await cancelledStart()]) {
-      expect(start).toEqual({ code: 0, text: expect.stringMatching(/RETIRED.*\nRESTOCKING WAS OFF/) });
+      expect(start).toEqual({ code: 1, text: expect.stringMatching(/was retired.*store-retired away/) });
       expect(start.text).not.toContain('Starting');
     }
     expect(await lab('status', '--check')).toMatchObject({ code: 1 });

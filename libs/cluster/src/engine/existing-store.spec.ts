@@ -46,6 +46,8 @@ describe('engineOfMember (chooses where a replica stores its log)', () => {
   it.each<[string, Record<string, string>, string | undefined, RegExp]>([
     ['a local log with ENGINE', localLog, server, /log is in that folder.*unchanged.*Unset ENGINE/],
     ['orders from a server without ENGINE', orders, undefined, /ENGINE is not set.*unchanged/],
+    ['a retired store', { ...localLog, '../store-retired': '' }, undefined, /was retired.*move .*store-retired away/],
+    ['a retired store on a server', { ...orders, '../store-retired': '' }, server, /was retired/],
     ['a store name without ENGINE', labName, undefined, /Set ENGINE and STORE_NAME=store-1/],
     ['a store name without STORE_NAME', { ...orders, ...labName }, server, /Set STORE_NAME=store-1/],
   ])(

@@ -1,7 +1,7 @@
 import { open, readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidOptionsError } from '@quorumkit/leader';
-import { readTextFile } from '@toystore/service';
+import { readTextFile, requireNotRetired } from '@toystore/service';
 import { requireNoLossMarker } from '../lost-files/loss-marker.js';
 import { type LogServer, storeEngine, type StoreEngineSettings } from './store-engine.js';
 
@@ -32,6 +32,7 @@ export async function engineOfMember(
   member: Member,
 ): Promise<LogServer | undefined> {
   const folder = resolve(settings.dataDir);
+  requireNotRetired(dirname(folder));
   requireNoLossMarker(folder, member.group);
   const { hasLocalLog, hasUsedServer, labStoreName } = await tracesIn(folder, member);
   const server = await storeEngine(settings);

@@ -7,7 +7,7 @@ import type { ServiceSpec } from '../topology/store-topology.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 import type { ExportedSettings } from './exported-settings.js';
 import { recordSettings } from './recorded-settings.js';
-import { clearRetirement } from './retirement.js';
+import { clearRetirement, requireNoRetirement } from './retirement.js';
 import type { StoreFigures, StoreFile } from './store-file.js';
 
 /**
@@ -16,8 +16,14 @@ import type { StoreFigures, StoreFile } from './store-file.js';
  */
 export const importMarkerFileName = 'import-unfinished';
 
+/** Throws if the store in the folder is incomplete or retired. */
+export function requireStartable(dataDir: string): void {
+  requireNoHalfImport(dataDir);
+  requireNoRetirement(dataDir);
+}
+
 /** Throws if an import into the folder was interrupted, because the folder then contains an incomplete store. */
-export function requireNoHalfImport(dataDir: string): void {
+function requireNoHalfImport(dataDir: string): void {
   if (!existsSync(join(dataDir, importMarkerFileName))) return;
   throw new LabError(
     'data-folder',
@@ -67,6 +73,7 @@ export async function bootstrapStore(file: StoreFile, store: NewStore): Promise<
   writeFileSync(mark, 'This is not a whole store yet.\n');
   try {
     await bootstrapGroups(file, store);
+    clearRetirement(dataDir);
   } catch (cause) {
     for (const made of [...specs.map((spec) => spec.dataDir), join(dataDir, 'store-name'), mark])
       rmSync(made, { recursive: true, force: true });
@@ -107,6 +114,5 @@ export function finishImport(
       } The imported store cannot be used. Import again with --replace.`,
     );
   recordSettings(dataDir, expected.settings);
-  clearRetirement(dataDir);
   rmSync(join(dataDir, importMarkerFileName));
 }

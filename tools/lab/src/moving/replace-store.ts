@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFileOps } from '@quorumkit/leader/internal';
+import { retirementFileName } from '@toystore/service';
 import type { ImportReport } from '../cli/moving-commands.js';
 import { isLabAlive } from '../control/control-client.js';
 import { isCopied, readLabFile } from '../control/lab-file.js';
@@ -13,7 +14,7 @@ import { importMarkerFileName } from './bootstrap-store.js';
 import { lastOrderIn } from './csv-copies.js';
 import { settingsFileName } from './recorded-settings.js';
 import { archivePath, runningMemberIn } from './replaced-members.js';
-import { markRetired, retirementFileName } from './retirement.js';
+import { markRetired } from './retirement.js';
 
 const processFolder = /^(order|catalog|frontend)(-\d+)?$/;
 const storeFiles: readonly string[] = ['store-name', settingsFileName, retirementFileName];

@@ -1,11 +1,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { requireNotRetired, RetiredStoreError, retirementFileName } from '@toystore/service';
 import { counted } from '../counted.js';
-import { readIfPresent } from '../read-if-present.js';
+import { LabError } from '../lab-error.js';
 import { Housekeeping } from '../supervision/housekeeping.js';
-
-/** Marks a data folder whose store may continue elsewhere. It contains a sentence that describes the event. */
-export const retirementFileName = 'store-retired';
 
 interface Retirement {
   readonly by: 'export --down' | 'import --replace';
@@ -24,10 +22,11 @@ export function clearRetirement(dataDir: string): void {
   rmSync(join(dataDir, retirementFileName), { force: true });
 }
 
-export function retirementWarnings(dataDir: string): readonly string[] {
-  const event = readIfPresent(join(dataDir, retirementFileName));
-  if (event === undefined) return [];
-  return [
-    `THE STORE IN ${dataDir} WAS RETIRED. ${event.trim()} If you have imported its export, start the new store instead, or both will issue the same order numbers.`,
-  ];
+/** Throws if the store in the folder continues elsewhere. Each member also checks that when it starts by itself. */
+export function requireNoRetirement(dataDir: string): void {
+  try {
+    requireNotRetired(dataDir);
+  } catch (cause) {
+    throw cause instanceof RetiredStoreError ? new LabError('data-folder', cause.message, { cause }) : cause;
+  }
 }

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '../../test/temporary-folder.js';
+import { markRetired } from '../moving/retirement.js';
 import { storeNameOf } from '../store/store-name.js';
 import { unloadNxSettings } from './nx-environment.js';
 import { servedStore } from './served-store.js';
@@ -29,6 +30,13 @@ describe("servedStore, which configures the store's processes for nx serve", () 
       mkdirSync(join(checkout, 'data/var', name), { recursive: true });
 
     expect(servedStore(checkout, {}).filter(({ kind }) => kind === 'catalog')).toHaveLength(3);
+  });
+
+  it('rejects a retired folder, and names the file to move away', () => {
+    mkdirSync(join(checkout, 'data/var'), { recursive: true });
+    markRetired(join(checkout, 'data/var'), { by: 'export --down', orders: 4 }, () => undefined);
+
+    expect(() => servedStore(checkout, {})).toThrow(/was retired\. It had 4 orders.*move .*store-retired away/);
   });
 
   it('uses the same STORE_NAME as npm start for a store on etcd, and throws rather than create an empty store if ENGINE is later unset', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { storeSettings } from '../cli/store-settings.js';
 import { typedPath } from '../cli/typed-path.js';
 import { LabError } from '../lab-error.js';
-import { requireNoHalfImport } from '../moving/bootstrap-store.js';
+import { requireStartable } from '../moving/bootstrap-store.js';
 import { catalogsIn } from '../store/catalog-count.js';
 import { defaultPort } from '../store/defaults.js';
 import { requireUnchangedEngine } from '../store/unchanged-engine.js';
@@ -21,7 +21,7 @@ export function servedStore(checkout: string, env: NodeJS.ProcessEnv): readonly 
     const basePort = portIn(env);
     const settings = storeSettings(env, typedPath);
     mkdirSync(dataDir, { recursive: true });
-    requireNoHalfImport(dataDir);
+    requireStartable(dataDir);
     requireUnchangedEngine(dataDir, env);
     return storeTopology({
       basePort,

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import type { Environment } from '@toystore/service';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { recordedSettings } from '../moving/recorded-settings.js';
-import { markRetired } from '../moving/retirement.js';
 import { announceStart, recordedCurrency, recordStart } from './reopening.js';
 
 const euroShop = '{"isRestocking":false,"currency":"EUR"}';
@@ -54,10 +53,9 @@ describe('a start on a data folder', () => {
 
   it('repeats its warnings until the store has opened', async () => {
     const dataDir = storeWith(euroShop);
-    markRetired(dataDir, { by: 'export --down', orders: 4 }, () => undefined);
 
     await announce(dataDir, { CURRENCY: 'JPY' });
-    expect((await announce(dataDir, { CURRENCY: 'EUR' })).text).toMatch(/^.*RETIRED.*4 orders.*\n.*WAS OFF/);
+    expect((await announce(dataDir, { CURRENCY: 'EUR' })).text).toMatch(/WAS OFF/);
     recordStart({ dataDir, env: {}, log: () => undefined });
     expect(await announce(dataDir, {})).toEqual({ text: '', waits: false });
   });

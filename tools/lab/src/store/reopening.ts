@@ -1,11 +1,10 @@
 import type { Environment } from '@toystore/service';
 import type { ExportedSettings } from '../moving/exported-settings.js';
 import { recordedSettings, recordSettings, settingsIn } from '../moving/recorded-settings.js';
-import { clearRetirement, retirementWarnings } from '../moving/retirement.js';
 import { Housekeeping } from '../supervision/housekeeping.js';
 import { catalogsIn } from './catalog-count.js';
 
-/** How long the owner has to cancel a start that may refill toys or issue order numbers twice. */
+/** How long the owner has to cancel a start that may refill toys. */
 const cancelWindowMs = 10_000;
 
 interface Start {
@@ -35,7 +34,7 @@ export async function announceStart(start: Start, howToCancel: string): Promise<
     return 0;
   }
   const current = settingsIn(env);
-  const warnings = [...retirementWarnings(dataDir), ...restockWarnings(recorded, current)];
+  const warnings = restockWarnings(recorded, current);
   for (const line of [...currencyNotices(recorded, current), ...warnings]) log(line);
   if (warnings.length === 0) return 0;
   log(`The store starts in ${cancelWindowMs / 1000} s, and nothing changes until then. To cancel, ${howToCancel}`);
@@ -45,7 +44,6 @@ export async function announceStart(start: Start, howToCancel: string): Promise<
 /** Call this when the store is open, so that a failed or cancelled start is announced again. Never throws. */
 export function recordStart({ dataDir, env, log }: Start): void {
   new Housekeeping(log).run(`The settings cannot be recorded in ${dataDir} for the next start`, () => {
-    clearRetirement(dataDir);
     recordSettings(dataDir, { isRestocking: true, ...settingsIn(env) });
   });
 }

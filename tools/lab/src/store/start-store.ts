@@ -12,7 +12,7 @@ import { folderIdentity } from '../control/folder-identity.js';
 import { claimLabFile, discardLabFile, isCopied, readLabFile, type LabFile } from '../control/lab-file.js';
 import { asFileError } from '../file-error.js';
 import { LabError } from '../lab-error.js';
-import { finishImport, bootstrapStore, requireNewStore, requireNoHalfImport } from '../moving/bootstrap-store.js';
+import { finishImport, bootstrapStore, requireNewStore, requireStartable } from '../moving/bootstrap-store.js';
 import { readStoreFile } from '../moving/store-file.js';
 import { FaultNetwork } from '../network/fault-network.js';
 import { watchLostFiles } from '../observation/lost-files.js';
@@ -123,7 +123,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const imported = options.importFrom === undefined ? undefined : await readStoreFile(options.importFrom);
   mkdirSync(dataDir, { recursive: true });
   const settings = { ...process.env, ...options.env };
-  if (imported === undefined) requireNoHalfImport(dataDir);
+  if (imported === undefined) requireStartable(dataDir);
   else requireNewStore(dataDir, settings['STORE_NAME']);
   const catalogs = options.catalogs ?? catalogsIn(dataDir) ?? 1;
   requireUnchangedEngine(dataDir, settings);
