@@ -10,9 +10,9 @@ export default [
     ['order/batching'],
     ['order/replies'],
     ['catalog/corrections', 'catalog/debits', 'catalog/import', 'catalog/products', 'catalog/restock', 'catalog/sales'],
-    ['catalog/opening'],
+    ['catalog/opening', 'catalog/prices'],
     ['order/ledger', 'catalog/stock'], // the states that the two logs lead to
-    ['leader-role', 'observer', 'products', 'upgrade'],
+    ['leader-role', 'observer', 'price-refusal', 'products', 'upgrade'],
     ['tracing'],
   ]),
 ];

@@ -91,8 +91,8 @@ describe('a store that is exported and imported', () => {
         replicas: replicas.map(({ hash }) => ({ hash })),
       });
       expect(await placeOrder(store, 'stored-0')).toMatchObject({ orderNumber: 0, replayed: true, cost: 25.99 });
-      const first = await fetch(`${store.url}/orders/0?include=time`);
-      expect(await first.json()).toEqual({ data: { number: 0, name: 'tux', quantity: 1, time } });
+      const first = await fetch(`${store.url}/orders/0`);
+      expect(await first.json()).toEqual({ data: { number: 0, name: 'tux', quantity: 1, cost: 25.99, time } });
       expect(await placeOrder(store, 'next')).toMatchObject({ orderNumber: orders, replayed: false });
     },
     240_000,

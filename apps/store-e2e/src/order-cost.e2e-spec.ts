@@ -15,7 +15,7 @@ describe('an order’s cost', () => {
   afterAll(() => sut?.stop(), 60_000);
 
   const place = (key: string): Promise<OrderOutcome> =>
-    sut.shop.placeOrder({ name: 'tux', quantity: 3, key, include: 'cost', deadlineMs: 30_000 });
+    sut.shop.placeOrder({ name: 'tux', quantity: 3, key, deadlineMs: 30_000 });
   const get = async (path: string): Promise<string> => (await fetch(`${sut.store.url}${path}`)).text();
   const post = (path: string, key: string): Promise<Response> =>
     fetch(`${sut.store.url}${path}`, {
@@ -24,40 +24,37 @@ describe('an order’s cost', () => {
       body: '{"name":"tux","quantity":3}',
     });
 
-  it('is recorded starting with a new store’s first order, and is returned only with ?include=cost', async () => {
-    expect(await place('first')).toMatchObject({ orderNumber: 0, cost: 29.97 });
+  it('is returned with the time from a new store’s first order on, by the order, its retry and its lookup', async () => {
+    const placed = await (await post('/orders', 'first')).text();
+    const { time } = (JSON.parse(placed) as { data: { time: string } }).data;
 
-    expect(await (await post('/orders', 'first')).text()).toBe('{"data":{"order_number":0}}');
-    expect(await (await post('/orders?include=cost', 'first')).text()).toBe('{"data":{"order_number":0,"cost":29.97}}');
-    expect(await get('/orders/0?other=1')).toBe('{"data":{"number":0,"name":"tux","quantity":3}}');
-    expect(await get('/orders/0?include=cost')).toBe('{"data":{"number":0,"name":"tux","quantity":3,"cost":29.97}}');
+    expect(placed).toBe(`{"data":{"order_number":0,"cost":29.97,"time":"${time}"}}`);
+    expect(await (await post('/orders', 'first')).text()).toBe(placed);
+    expect(await get('/orders/0')).toBe(
+      `{"data":{"number":0,"name":"tux","quantity":3,"cost":29.97,"time":"${time}"}}`,
+    );
+    expect(time).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:00Z$/);
+    expect(Date.parse(time)).toBeGreaterThan(startedAt - 60_000);
+    expect(Date.parse(time)).toBeLessThanOrEqual(Date.now());
   });
 
-  it('is requested with ?include=cost, and an unknown value of include gets 400 without placing an order', async () => {
-    const responses = [
-      await post('/orders?include=price', 'x'),
-      await fetch(`${sut.store.url}/orders/0?include=price`),
-    ];
+  it.each(['cost', 'time', 'cost,time', 'time,cost'])(
+    'is returned in the same way with ?include=%s',
+    async (fields) => {
+      const plain = await (await post('/orders', 'first')).text();
 
-    expect(responses.map(({ status }) => status)).toEqual([400, 400]);
-    expect(await sut.shop.order(1)).toMatchObject({ kind: 'absent' });
-  });
+      expect(await (await post(`/orders?include=${fields}`, 'first')).text()).toBe(plain);
+      expect(await get(`/orders/0?include=${fields}`)).toBe(await get('/orders/0'));
+    },
+  );
 
   it('is described in the OpenAPI document', async () => {
-    const include = expect.objectContaining({
-      name: 'include',
-      in: 'query',
-      required: false,
-      schema: expect.objectContaining({ enum: expect.arrayContaining(['cost', 'time', 'cost,time', 'time,cost']) }),
-    });
-    const operation = { parameters: expect.arrayContaining([include]) };
     const withCost = {
       properties: { cost: { type: 'number' }, time: { type: 'string' } },
       required: expect.not.arrayContaining(['cost']),
     };
 
     expect(JSON.parse(await get('/docs/openapi.json'))).toMatchObject({
-      paths: { '/orders': { post: operation }, '/orders/{number}': { get: operation } },
       components: { schemas: { OrderView: withCost, OrderPlacedView: withCost } },
     });
   });
@@ -74,21 +71,11 @@ describe('an order’s cost', () => {
     await sut.store.waitUntilReady({ limitMs: 60_000 });
   }, 180_000);
 
-  it('can be requested together with the time, which a retry and a lookup repeat', async () => {
-    const { data } = (await (await post('/orders?include=time', 'first')).json()) as { data: { time: string } };
-    const { time } = data;
-
-    expect(data).toEqual({ order_number: 0, time: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:00Z$/) });
-    expect(Date.parse(time)).toBeGreaterThan(startedAt - 60_000);
-    expect(Date.parse(time)).toBeLessThanOrEqual(Date.now());
-    expect(await sut.shop.order(0, { include: 'time,cost' })).toMatchObject({ order: { cost: 29.97, time } });
-  });
-
   it('is written to orders.csv before the time, and verification detects an altered cost', async () => {
     const fields = optionalFields.map(({ field }) => field).join();
     const gaps = ','.repeat(optionalFields.length - 1);
     const cell = async (number: number) =>
-      (JSON.parse(await get(`/orders/${number}?include=time`)).data.time as string).slice(0, 16).replace('T', ' ');
+      (JSON.parse(await get(`/orders/${number}`)).data.time as string).slice(0, 16).replace('T', ' ');
     const rows = `0,tux,3,${gaps},29.97,${await cell(0)}\n1,tux,3,${gaps},0.30,${await cell(1)}\n`;
     const csv = `\ufeffnumber,name,quantity,${fields},cost,time_utc\n${rows}`;
     const path = join(sut.dataDir, 'order-1', 'orders.csv');

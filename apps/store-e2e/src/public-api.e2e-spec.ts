@@ -62,7 +62,9 @@ describe('the public API', () => {
 
     const response = await fetch(`${url}/orders/${data.order_number}`);
 
-    expect(await response.json()).toEqual({ data: { number: data.order_number, name: 'tux', quantity: 3 } });
+    expect(await response.json()).toEqual({
+      data: { number: data.order_number, name: 'tux', quantity: 3, cost: 77.97, time: expect.any(String) },
+    });
     const shown = (await (await fetch(`${url}/products/tux`)).json()) as { data: { quantity: number } };
     expect(shown.data.quantity).toBe(97);
   }, 30_000);
@@ -74,7 +76,10 @@ describe('the public API', () => {
       body: '{"name":"dolphin","quantity":1}',
     });
 
-    expect([placed.status, await placed.json()]).toEqual([200, { data: { order_number: expect.any(Number) } }]);
+    expect([placed.status, await placed.json()]).toEqual([
+      200,
+      { data: { order_number: expect.any(Number), cost: expect.any(Number), time: expect.any(String) } },
+    ]);
   }, 30_000);
 
   const badBodies: [string, string, number][] = [

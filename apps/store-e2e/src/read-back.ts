@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { contentOf, type StoreClient } from '@toystore/contracts';
+import type { StoreClient } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
 
 const readersCount = 8;
@@ -7,13 +7,16 @@ const readersCount = 8;
 /** An order with the time that the store must return for it, if the test knows that time. */
 type ExpectedOrder = AcknowledgedOrder & { readonly time?: string | undefined };
 
-/** Asserts that order numbers are unique, and that the store returns each order as it was acknowledged. */
+/**
+ * Asserts that order numbers are unique, and that the store returns each order as it was acknowledged. A lookup has no
+ * note, so only `verify` compares notes.
+ */
 export async function readBack(shop: StoreClient, orders: readonly ExpectedOrder[]): Promise<void> {
   expect(new Set(orders.map(({ number }) => number)).size).toBe(orders.length);
   const left = [...orders];
   const read = async (): Promise<void> => {
     for (let order = left.pop(); order !== undefined; order = left.pop()) {
-      const { number, cost, time } = order;
+      const { number, name, quantity, cost, time } = order;
       const result = await shop.order(number, {
         deadlineMs: 15_000,
         include: time === undefined ? 'cost' : 'cost,time',
@@ -22,7 +25,8 @@ export async function readBack(shop: StoreClient, orders: readonly ExpectedOrder
         kind: 'order',
         order: {
           number,
-          ...contentOf(order),
+          name,
+          quantity,
           ...(cost !== undefined && { cost }),
           ...(time !== undefined && { time }),
         },

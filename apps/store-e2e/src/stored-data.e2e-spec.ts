@@ -100,7 +100,10 @@ describe('a data folder that an earlier release has written', () => {
         ...orders,
         { number: orders.length, name: 'tux', quantity: 1, cost: price, source: 'this test' },
       ]);
-      expect(await second.store.verify()).toMatchObject({ ok: true, orders: orders.length + 1 });
+      expect(await second.store.verify({ acknowledged: orders })).toMatchObject({
+        ok: true,
+        orders: orders.length + 1,
+      });
       await second.close();
     },
     240_000,

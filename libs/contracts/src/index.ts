@@ -11,6 +11,7 @@ export {
   type DebitBatchResult,
   type ListCallOptions,
   type SalesBatchResult,
+  type SalesCallOptions,
   type StockListResult,
   type StockResult,
   type LogVersionResult,
@@ -34,6 +35,7 @@ export {
   type ProductCallOptions,
   StoreClient,
   type StoreClientOptions,
+  type StoreOrder,
   type StoreOrderResult,
 } from './clients/store-client.js';
 export {
@@ -128,15 +130,13 @@ export {
   logVersionWithCosts,
   logVersionWithDeliveries,
 } from './orders/log-version.js';
-export { OrderQuery } from './orders/order-cost.js';
+export { maxCostSchema, parseMaxCost } from './orders/max-cost.js';
 export { type OrderNumber, parseOrderNumber } from './orders/order-number.js';
 export {
   type ComputedField,
   type ComputedFields,
   computedFields,
   computedOf,
-  IncludeQuery,
-  internalOrderView,
   OrderAnswer,
   OrdersPage,
   ordersPerPageMax,
@@ -145,11 +145,10 @@ export {
 } from './orders/order-view.js';
 export {
   InternalOrderBody,
-  internalPlacedView,
   OrderPlacedAnswer,
   OrderPlacedView,
   PlaceOrderBody,
-  publicPlacedView,
+  placedView,
 } from './orders/place-order.js';
 export {
   type NotLeader,
@@ -227,8 +226,8 @@ export {
   productsPagePath,
   publicRoutes,
 } from './routes.js';
+export { type MaxPrices, maxPricesOf, parseMaxPrices } from './sales/max-prices.js';
 export {
-  internalSaleViews,
   OpenSale,
   openSalesMax,
   OrderForSale,

@@ -103,6 +103,10 @@ export const headerNames = {
   idempotencyKey: 'idempotency-key',
   /** Present and `true` if the response is a replay of an earlier response for the same key. */
   idempotencyReplayed: 'idempotency-replayed',
+  /** The highest cost that an order accepts, as a decimal amount. */
+  maxCost: 'max-cost',
+  /** The highest unit price that each order of a batch of sales accepts, in cents. */
+  maxPrices: 'max-prices',
   /** The time that remained until the caller's deadline when it sent the call, in ms. */
   deadlineMs: 'deadline-ms',
   /** The newest version of the order log's format that the caller supports. Responses omit newer order fields. */

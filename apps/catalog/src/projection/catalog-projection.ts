@@ -34,7 +34,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     @Inject(catalogConfig.KEY) config: Pick<CatalogConfig, 'catalogCsvPath'>,
   ) {
     this.path = config.catalogCsvPath;
-    this.csv = new CsvCopy(this.path, 0o600);
+    this.csv = new CsvCopy(this.path);
     machine.changes$.subscribe(() => {
       this.isStale = true;
       this.schedule();

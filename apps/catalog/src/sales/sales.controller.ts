@@ -1,14 +1,16 @@
-import { Body, Controller, HttpCode, Post, Res } from '@nestjs/common';
+import { Body, Controller, Headers, HttpCode, Post, Res } from '@nestjs/common';
 import { formatMinimumVersion } from '@quorumkit/cache';
 import {
   catalogRoutes,
   headerNames,
   LogVersionRequest,
+  parseMaxPrices,
   type SaleResults,
   SalesBatch,
   SessionRequest,
   type SessionView,
 } from '@toystore/contracts';
+import { ProblemError } from '@toystore/service';
 import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
@@ -34,8 +36,18 @@ export class SalesController {
 
   @Post(catalogRoutes.sales)
   @HttpCode(200)
-  async sell(@Body() batch: SalesBatch, @Res({ passthrough: true }) reply: FastifyReply): Promise<SaleResults> {
-    const { results, version } = await this.sales.sell(batch);
+  async sell(
+    @Body() batch: SalesBatch,
+    @Headers(headerNames.maxPrices) limits: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SaleResults> {
+    const maxPrices = parseMaxPrices(limits, batch.orders.length);
+    if (maxPrices === undefined)
+      throw new ProblemError(
+        'bad-request',
+        'Max-Prices must have one entry for each order. This request sold nothing.',
+      );
+    const { results, version } = await this.sales.sell(batch, maxPrices);
     void reply.header(headerNames.minCatalogSeq, formatMinimumVersion(version));
     return { results: [...results] };
   }

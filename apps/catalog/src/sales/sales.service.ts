@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { type DebitBatch, keyedOrderOf, type SalesBatch, unreachable } from '@toystore/contracts';
+import { type DebitBatch, keyedOrderOf, type MaxPrices, type SalesBatch, unreachable } from '@toystore/contracts';
 import {
   CatalogEpoch,
   CatalogLeadership,
@@ -40,10 +40,10 @@ export class SalesService {
   }
 
   /** Resolves when the batch is durable and no cache can serve the stock from before it. */
-  async sell(batch: SalesBatch): Promise<Extract<TakenSales, { kind: 'sold' }>> {
+  async sell(batch: SalesBatch, maxPrices: MaxPrices): Promise<Extract<TakenSales, { kind: 'sold' }>> {
     const { term, till, first, recordedThrough } = batch;
     const request = { term, till, first, recordedThrough, orders: batch.orders.map(keyedOrderOf) };
-    const taken = await this.write('The sales are not recorded yet', () => this.takeSales.take(request));
+    const taken = await this.write('The sales are not recorded yet', () => this.takeSales.take(request, maxPrices));
     switch (taken.kind) {
       case 'sold':
         return taken;

@@ -7,6 +7,7 @@ import {
   hasStandBysToken,
   initialStockToken,
   LoggedLeases,
+  PriceGate,
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { LogVersion, logVersionProvider } from '@toystore/domain/upgrade';
@@ -26,6 +27,7 @@ import { StockHealth } from './stock.health.js';
     CatalogLeadership,
     CatalogOpening,
     LoggedLeases,
+    PriceGate,
     logVersionProvider('catalog'),
     StockLifecycle,
     StockHealth,
@@ -43,6 +45,6 @@ import { StockHealth } from './stock.health.js';
       useFactory: (config: CatalogConfig, parser: ToyListParser) => new ToysFile(config, parser),
     },
   ],
-  exports: [StockStateMachine, CatalogEpoch, CatalogLeadership, LogVersion, CatalogMetrics, ToyListParser],
+  exports: [StockStateMachine, CatalogEpoch, CatalogLeadership, LogVersion, PriceGate, CatalogMetrics, ToyListParser],
 })
 export class StockModule {}

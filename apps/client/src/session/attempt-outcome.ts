@@ -31,6 +31,7 @@ export function classifyOrderResponse(response: OrderOutcome): OrderAttempt {
       return { kind: 'refused', reason: response.kind, detail: response.detail };
     case 'invalid':
     case 'key_reused':
+    case 'price_too_high':
       return { kind: 'wrong', detail: response.detail };
     case 'no_leader':
     case 'overloaded':

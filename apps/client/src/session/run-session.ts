@@ -248,7 +248,6 @@ class Session {
       return classifyOrderResponse(
         await this.ports.store.placeOrder({
           ...order,
-          include: 'cost',
           ...this.callOptions(this.interruption?.giveUp),
         }),
       );
@@ -288,10 +287,7 @@ class Session {
     const response =
       this.isGivenUp || this.isReadBackAbandoned
         ? undefined
-        : await this.query(
-            (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
-            this.interruption?.giveUp,
-          );
+        : await this.query((options) => this.ports.store.order(order.number, options), this.interruption?.giveUp);
     if (response === undefined || (response.kind === 'unavailable' && this.isGivenUp)) {
       this.counts.unverified += 1;
       return;

@@ -25,22 +25,19 @@ export class FakeStore {
   priceCents: number | undefined;
   private readonly byKey = new Map<string, PeerAnswer>();
 
-  readonly respond: ScriptedPeer = ({ method, path: url, headers, body }) => {
-    const [path = '', query] = url.split('?');
-    const withCost = query === 'include=cost';
+  readonly respond: ScriptedPeer = ({ method, path, headers, body }) => {
     if (method === 'POST')
       return this.place(
         String(headers['idempotency-key']),
         JSON.parse(String(body)) as { name: string; quantity: number },
-        withCost,
       );
-    const [, collection, id] = path.split('/');
+    const [, collection, id] = path.replace(/\?.*/, '').split('/');
     if (id === undefined) return ok(products.map((name) => this.product(name)));
     if (collection === 'orders') {
       const order = this.orders[Number(id)];
       return order === undefined
         ? problem(404, 'order-not-found')
-        : ok({ ...order, ...(withCost && { cost: this.costs.get(order.number) }) });
+        : ok({ ...order, cost: this.costs.get(order.number) });
     }
     return products.includes(id) ? ok(this.product(id)) : problem(404, 'unknown-product');
   };
@@ -49,21 +46,21 @@ export class FakeStore {
     return { name, price: 25.99, quantity: this.stock };
   }
 
-  private place(key: string, { name, quantity }: { name: string; quantity: number }, withCost: boolean): PeerAnswer {
+  private place(key: string, { name, quantity }: { name: string; quantity: number }): PeerAnswer {
     this.keysSeen.push(key);
     const fault = this.faults.shift();
     // With a broken connection, the order still reaches the store and only the response is lost.
     if (fault !== undefined && fault.kind !== 'break_connection') return fault;
-    const response = this.byKey.get(key) ?? this.decide({ name, quantity }, withCost);
+    const response = this.byKey.get(key) ?? this.decide({ name, quantity });
     this.byKey.set(key, response);
     return fault ?? response;
   }
 
-  private decide({ name, quantity }: { name: string; quantity: number }, withCost: boolean): PeerAnswer {
+  private decide({ name, quantity }: { name: string; quantity: number }): PeerAnswer {
     if (this.stock < quantity) return problem(400, 'insufficient-stock');
     this.stock -= quantity;
     const number = this.orders.push({ number: this.orders.length, name, quantity }) - 1;
     if (this.priceCents !== undefined) this.costs.set(number, (this.priceCents * quantity) / 100);
-    return ok({ order_number: number, ...(withCost && { cost: this.costs.get(number) }) });
+    return ok({ order_number: number, cost: this.costs.get(number) });
   }
 }

@@ -84,6 +84,7 @@ const exchanges: Exchange[] = [
   },
   { response: 'POST /orders 400', body: '{"name":"=","quantity":0,"x":1}' },
   { response: 'POST /orders 400', body: '{' },
+  { response: 'POST /orders 400', body: order, headers: { 'max-cost': 'cheap' } },
   { response: 'POST /orders 400', body: order, headers: { 'idempotency-key': 'a b' } },
   {
     response: 'POST /orders 400',
@@ -91,6 +92,11 @@ const exchanges: Exchange[] = [
     script: { placements: [{ kind: 'insufficient_stock', detail: 'None.' }] },
   },
   { response: 'POST /orders 404', body: order, script: { placements: [{ kind: 'unknown_product', detail: 'None.' }] } },
+  {
+    response: 'POST /orders 409',
+    body: order,
+    script: { placements: [{ kind: 'price_too_high', detail: 'Dearer.', price: 99.99 }] },
+  },
   { response: 'POST /orders 413', body: ' '.repeat(20_000) },
   { response: 'POST /orders 415', body: order, headers: form },
   { response: 'POST /orders 422', body: order, script: { placements: [{ kind: 'key_reused', detail: 'Another.' }] } },
@@ -155,6 +161,10 @@ describe('the frontend’s OpenAPI document', () => {
     );
 
     for (const parameter of parameters) expect(parameter).toHaveProperty('schema.type');
+  });
+
+  it('describes a note in an order, but not in a lookup', () => {
+    expect(api.facts().filter((fact) => fact.includes('.note'))).toEqual(['PlaceOrderBody.note?: string']);
   });
 
   it('lists products and orders first', () => {
@@ -226,6 +236,27 @@ describe('the frontend’s OpenAPI document', () => {
     });
 
     it.each([
+      ['140.97', true],
+      ['140.9', true],
+      ['0', true],
+      ['9999999999999.99', true],
+      ['10000000000000', false],
+      ['140.971', false],
+      ['140,97', false],
+      ['140.97, 140.97', false],
+      ['140.', false],
+      ['-1', false],
+      ['1e3', false],
+      ['$5', false],
+      ['', false],
+    ])('agrees on whether the Max-Cost %s is valid', async (maxCost, isTaken) => {
+      const body = { name: 'tux', quantity: 3 };
+
+      expect(await send('/orders', { body, headers: { 'max-cost': maxCost } })).toBe(isTaken ? 'taken' : 400);
+      expect(api.violationsIn('POST /orders', { header: { 'Max-Cost': maxCost } }).length === 0).toBe(isTaken);
+    });
+
+    it.each([
       [0, true],
       [12, true],
       [Number.MAX_SAFE_INTEGER, true],
@@ -236,5 +267,15 @@ describe('the frontend’s OpenAPI document', () => {
       expect(await send(`/orders/${number}`)).toBe(isTaken ? 'taken' : 404);
       expect(api.violationsIn('GET /orders/{number}', { path: { number } }).length === 0).toBe(isTaken);
     });
+  });
+});
+
+describe('the API page', () => {
+  it.each(['', '/shop'])('is reached from /docs/ by a redirect that keeps the path prefix %j', async (prefix) => {
+    const { statusCode, headers } = await application.inject('/docs/');
+
+    expect(statusCode).toBe(308);
+    expect(new URL(String(headers.location), `http://store.invalid${prefix}/docs/`).pathname).toBe(`${prefix}/docs`);
+    expect((await application.inject('/docs')).body).toContain('<title>Toy Store API</title>');
   });
 });

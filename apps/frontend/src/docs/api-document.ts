@@ -1,6 +1,6 @@
 import { Inject, type INestApplication, Injectable } from '@nestjs/common';
 import { DocumentBuilder, getSchemaPath, type OpenAPIObject, SwaggerModule } from '@nestjs/swagger';
-import { ProblemDetails } from '@toystore/contracts';
+import { OrderView, ProblemDetails } from '@toystore/contracts';
 import { describeMessages } from '@toystore/contracts/openapi';
 import { staticFile, type StaticFile } from '@toystore/service/pages';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
@@ -48,6 +48,7 @@ function generateDocument(application: INestApplication, currency: string): Stat
   describeHeaders(document);
   describeOtherProblems(document);
   describeValidatedProperties(document, application);
+  omitNoteOfLookup(document);
   return staticFile(Buffer.from(JSON.stringify(document)), 'application/json; charset=utf-8');
 }
 
@@ -65,4 +66,10 @@ function describeOtherProblems(document: OpenAPIObject): void {
       };
     }
   }
+}
+
+/** The order replicas return an `OrderView` with its note, but the public lookup does not. */
+function omitNoteOfLookup({ components }: OpenAPIObject): void {
+  const view = components?.schemas?.[OrderView.name];
+  if (view !== undefined && 'properties' in view) delete view.properties?.['note'];
 }

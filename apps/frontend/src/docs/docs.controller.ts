@@ -29,7 +29,9 @@ export class DocsController {
 
   @Get(':file')
   async file(@Param('file') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    await this.send(name, request, reply);
+    // The page's links are relative to `/docs`. The redirect is relative too, so that it keeps a proxy's path prefix.
+    if (name === '') await reply.redirect('../docs', 308);
+    else await this.send(name, request, reply);
   }
 
   private async send(name: string, request: FastifyRequest, reply: FastifyReply): Promise<void> {

@@ -10,6 +10,7 @@ const outcomes: Readonly<Record<Outcome, true>> = {
   placed: true,
   unknown_product: true,
   insufficient_stock: true,
+  price_too_high: true,
   invalid: true,
   key_reused: true,
   no_leader: true,

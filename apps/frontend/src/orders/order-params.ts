@@ -1,5 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { describeKeyProblem, type OrderNumber, parseIdempotencyKey, parseOrderNumber } from '@toystore/contracts';
+import {
+  describeKeyProblem,
+  type OrderNumber,
+  parseIdempotencyKey,
+  parseMaxCost,
+  parseOrderNumber,
+} from '@toystore/contracts';
 import { ParsedBy, ProblemError } from '@toystore/service';
 
 export class OrderParams {
@@ -17,4 +23,11 @@ export function parseOrGenerateKey(header: string | undefined): string {
   if (key === undefined)
     throw new ProblemError('invalid-idempotency-key', `${describeKeyProblem(header)} Nothing was placed.`);
   return key;
+}
+
+/** Parses the optional `Max-Cost` header of an order as cents, or throws a 400 `ProblemError`. */
+export function requireMaxCost(header: string | undefined): number | undefined {
+  const parsed = parseMaxCost(header);
+  if (!parsed.ok) throw new ProblemError('bad-request', parsed.detail);
+  return parsed.cents;
 }

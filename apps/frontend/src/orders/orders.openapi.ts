@@ -1,6 +1,6 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiOperation, ApiParam } from '@nestjs/swagger';
-import { idempotencyKeySchema, OrderAnswer, OrderPlacedAnswer } from '@toystore/contracts';
+import { idempotencyKeySchema, maxCostSchema, OrderAnswer, OrderPlacedAnswer } from '@toystore/contracts';
 import { ApiProblems } from '../docs/api-problems.decorator.js';
 
 export function ApiPlaceOrder(): MethodDecorator {
@@ -17,13 +17,22 @@ export function ApiPlaceOrder(): MethodDecorator {
       description:
         'A structured string (RFC 9651) of 1–255 characters, or 1–255 visible ASCII characters without quotes. `"k"` and `k` are the same key. If the header is missing, the store generates a key and returns it in the response.',
     }),
+    ApiHeader({
+      name: 'Max-Cost',
+      required: false,
+      schema: maxCostSchema,
+      description:
+        'The highest cost that the whole order accepts, such as `140.97`. A dearer order is refused with 409 and the current `price`, and so is every retry with its key. Without this header, the order buys at the current price.',
+    }),
     ApiOkResponse({ type: OrderPlacedAnswer }),
     ApiProblems(
       'validation-failed',
       'malformed-json',
+      'bad-request',
       'invalid-idempotency-key',
       'insufficient-stock',
       'unknown-product',
+      'price-too-high',
       'payload-too-large',
       'unsupported-media-type',
       'key-reused',
@@ -38,7 +47,11 @@ export function ApiPlaceOrder(): MethodDecorator {
 
 export function ApiFindOrder(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Look up an order', description: 'The lookup finds every acknowledged order.' }),
+    ApiOperation({
+      summary: 'Look up an order',
+      description:
+        'The lookup finds every acknowledged order. It needs no credentials, so it does not return the note.',
+    }),
     ApiParam({
       name: 'number',
       example: 0,

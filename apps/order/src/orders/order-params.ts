@@ -6,6 +6,7 @@ import {
   ordersPerPageMax,
   parseDeadlineMs,
   parseIdempotencyKey,
+  parseMaxCost,
   parseOrderNumber,
 } from '@toystore/contracts';
 import { ParsedBy, ProblemError } from '@toystore/service';
@@ -47,6 +48,13 @@ export function requireDeadline(header: string | undefined): number {
   const deadlineMs = header === undefined ? deadlineMsDefault : parseDeadlineMs(header);
   if (deadlineMs === undefined) throw badRequest('The Deadline-Ms header must be a whole number of milliseconds.');
   return deadlineMs;
+}
+
+/** Parses the optional `Max-Cost` header of an order as cents, or throws a 400 `ProblemError`. */
+export function requireMaxCost(header: string | undefined): number | undefined {
+  const parsed = parseMaxCost(header);
+  if (!parsed.ok) throw badRequest(parsed.detail);
+  return parsed.cents;
 }
 
 function parseAfter(raw: unknown): number | undefined {

@@ -1,6 +1,5 @@
 import { Body, Controller, Get, Headers, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import {
-  computedOf,
   headerNames,
   InternalOrderBody,
   type OrderNumber,
@@ -9,10 +8,11 @@ import {
   type OrdersPage,
   type OrderView,
   parseDeadlineMs,
+  placedView,
   writePlacedHeaders,
 } from '@toystore/contracts';
 import type { FastifyReply } from 'fastify';
-import { OrdersPageQuery, ParseOrderNumberPipe, requireDeadline, requireKey } from './order-params.js';
+import { OrdersPageQuery, ParseOrderNumberPipe, requireDeadline, requireKey, requireMaxCost } from './order-params.js';
 import { OrdersService } from './orders.service.js';
 
 /** The routes that place and find orders. The frontend calls them over HTTP or a persistent multiplexed connection. */
@@ -26,12 +26,14 @@ export class OrdersController {
   async place(
     @Body() order: InternalOrderBody,
     @Headers(headerNames.idempotencyKey) key: string | undefined,
+    @Headers(headerNames.maxCost) maxCost: string | undefined,
     @Headers(headerNames.deadlineMs) deadline: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OrderPlacedView> {
-    const placed = await this.orders.place({ key: requireKey(key), ...order }, requireDeadline(deadline));
+    const request = { key: requireKey(key), maxCostCents: requireMaxCost(maxCost), ...order };
+    const placed = await this.orders.place(request, requireDeadline(deadline));
     void reply.headers(writePlacedHeaders(placed));
-    return { order_number: placed.orderNumber, ...computedOf(placed) };
+    return placedView(placed);
   }
 
   @Get()

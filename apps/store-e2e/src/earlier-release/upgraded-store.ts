@@ -35,9 +35,10 @@ export class UpgradedStore {
     release: number,
     processes: readonly string[],
     env: Readonly<Record<string, string>> = {},
+    { catalogs = 1 }: { readonly catalogs?: number } = {},
   ): Promise<UpgradedStore> {
     earlier = await EarlierRelease.install(release, processes);
-    under = await startStoreUnderTest({ stock: 1_000_000, env: { ...earlier.env, ...env } });
+    under = await startStoreUnderTest({ stock: 1_000_000, catalogs, env: { ...earlier.env, ...env } });
     return new UpgradedStore(under, earlier);
   }
 

@@ -182,7 +182,7 @@ describe('the recipes for contributors [needs a POSIX shell]', () => {
     const orders = `http://127.0.0.1:${ports.PORT}/orders`;
     const placed = await fetch(orders, { method: 'POST', body: '{"name":"tux","quantity":1,"coupon":"SPRING"}' });
 
-    expect(await placed.json()).toEqual({ data: { order_number: 0 } });
+    expect(await placed.json()).toMatchObject({ data: { order_number: 0 } });
     expect(await (await fetch(`${orders}/0`)).json()).toMatchObject({ data: { coupon: 'SPRING' } });
   });
 

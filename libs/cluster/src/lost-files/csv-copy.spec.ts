@@ -122,6 +122,15 @@ describe.each([
     expect((await mode()).toString(8)).toBe(after);
   });
 
+  it('is 600 if the file had no predecessor', async () => {
+    await rm(path);
+    await (await csv.open()).close();
+
+    await replace();
+
+    expect((await mode()).toString(8)).toBe('600');
+  });
+
   it('stays private, and the content is written, if chmod fails', async () => {
     await chmod(path, 0o600);
     await failOnce('chmod');

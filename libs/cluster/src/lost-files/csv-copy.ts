@@ -2,6 +2,8 @@ import { constants, type FileHandle, mkdir, open, rename, rm, stat } from 'node:
 import { dirname } from 'node:path';
 import { nodeFileOps } from '@quorumkit/leader/internal';
 
+/** The mode of a file without a predecessor. Only the owner may read it, because orders have notes. */
+const newFileMode = 0o600;
 const retryDelayMs = 1_000;
 const rewriteDelayMsMax = 30_000;
 
@@ -20,11 +22,7 @@ export class CsvCopy {
   /** The number of consecutive rewrites that failed, and the error of the last one. */
   private failedRewrites: { readonly count: number; readonly error: unknown } | undefined;
 
-  /** @param defaultMode - The mode of a file without a predecessor, before the umask applies. */
-  constructor(
-    readonly path: string,
-    private readonly defaultMode = 0o666,
-  ) {}
+  constructor(readonly path: string) {}
 
   /** Opens the file for reading and writing at any position. A missing file is created, with its folder. */
   async open(): Promise<FileHandle> {
@@ -81,7 +79,7 @@ export class CsvCopy {
 
   private async create(path: string, permissions: Permissions | undefined): Promise<FileHandle> {
     const flags = constants.O_RDWR | constants.O_CREAT;
-    if (permissions === undefined) return open(path, flags, this.defaultMode);
+    if (permissions === undefined) return open(path, flags, newFileMode);
     const { mode, gid } = permissions;
     const initialMode = withoutGroupPrivileges(mode);
     const file = await open(path, flags, initialMode);

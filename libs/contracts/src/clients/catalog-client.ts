@@ -4,6 +4,7 @@ import { StockList, StockView } from '../products/stock-view.js';
 import { type ToyCorrection, ToyCorrectionReport } from '../products/toy-correction.js';
 import { ToyImportReport } from '../products/toy-list.js';
 import type { ToyListOptions } from '../products/toy-list-options.js';
+import { type MaxPrices, writeMaxPrices } from '../sales/max-prices.js';
 import { type SaleResult, SaleResults, type SalesBatch, SessionView } from '../sales/sale.js';
 import { catalogRoutes, catalogVersionOf, headerNames, productPath, productsPagePath } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
@@ -66,6 +67,11 @@ export type LogVersionResult =
   /** A catalog replica does not support the log format version. `detail` names the replica. Nothing was changed. */
   | { readonly kind: 'refused'; readonly detail: string }
   | Unavailable;
+
+export interface SalesCallOptions extends CallOptions {
+  /** The catalog refuses each order whose toy is dearer than its entry. */
+  readonly maxPrices?: MaxPrices;
+}
 
 export type SalesBatchResult =
   | {
@@ -221,8 +227,13 @@ export class CatalogClient {
    * Deducts the stock for a batch of orders that the caller has not logged yet. If the batch is a retry, the catalog
    * returns the outcomes that it recorded the first time.
    */
-  async sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
-    const { response, target } = await this.sender.post(catalogRoutes.sales, batch, withAllFields(options));
+  async sell(batch: SalesBatch, options: SalesCallOptions = {}): Promise<SalesBatchResult> {
+    const headers = { ...options.headers, ...writeMaxPrices(options.maxPrices ?? []) };
+    const { response, target } = await this.sender.post(
+      catalogRoutes.sales,
+      batch,
+      withAllFields({ ...options, headers }),
+    );
     if (response.status === 200) {
       const { results } = readMessage(SaleResults, response, target);
       const version = catalogVersionOf(response.headers[headerNames.minCatalogSeq]);

@@ -1,4 +1,6 @@
 import { OrderAudit } from '../audit/order-audit.js';
+import { toDecimal } from '../money/price.js';
+import { writeMaxCost } from '../orders/max-cost.js';
 import { contentOf, type OrderRequest } from '../orders/order-content.js';
 import { OrdersPage, OrderView } from '../orders/order-view.js';
 import { OrderPlacedView } from '../orders/place-order.js';
@@ -48,10 +50,11 @@ export class OrderClient {
   }
 
   async placeOrder(order: OrderToPlace): Promise<PlaceOrderResult> {
-    const { key, deadlineMs, signal, isRepeat } = order;
+    const { key, maxCostCents, deadlineMs, signal, isRepeat } = order;
     const headers = {
       [headerNames.idempotencyKey]: key,
       [headerNames.deadlineMs]: String(Math.max(0, Math.floor(deadlineMs))),
+      ...(maxCostCents !== undefined && writeMaxCost(toDecimal(maxCostCents))),
     };
     const { response, target } = await this.sender.post(
       orderRoutes.orders,

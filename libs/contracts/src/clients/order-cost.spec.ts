@@ -1,9 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { internalOrderView } from '../orders/order-view.js';
-import { internalPlacedView } from '../orders/place-order.js';
+import { logVersionWithCosts } from '../orders/log-version.js';
 import { headerNames } from '../routes.js';
-import { internalSaleViews, type OpenSale } from '../sales/sale.js';
+import { type OpenSale, withoutCost } from '../sales/sale.js';
 import { MemoryTransport } from '../testing/memory-transport.js';
 
 import { CatalogClient } from './catalog-client.js';
@@ -15,12 +14,12 @@ const order = { ...content, key: 'k', deadlineMs: 5_000 };
 const keyed = { ...content, key: 'k', fingerprint: '0123456789abcdef' };
 const sale: OpenSale = { ...keyed, outcome: 'sold', costCents: 7_797 };
 
-/** A fake service whose response depends on the data format version that the caller sends in `Log-Version`. */
-const serving = (respond: (logVersion: string | undefined) => unknown): MemoryTransport =>
+/** A fake service of 0.9.0, which sends costs only if the caller's `Log-Version` supports them. */
+const serving = (respond: (acceptsCosts: boolean) => unknown): MemoryTransport =>
   new MemoryTransport(({ headers }) => ({
     kind: 'answer',
     status: 200,
-    json: respond(headers[headerNames.logVersion] as string | undefined),
+    json: respond(Number(headers[headerNames.logVersion]) >= logVersionWithCosts),
   }));
 
 describe('the cost of an order', () => {
@@ -39,26 +38,19 @@ describe('the cost of an order', () => {
   });
 
   it('is always requested by OrderClient from an order replica', async () => {
-    const placing = serving((version) => internalPlacedView({ orderNumber: 7, cost: 77.97 }, version));
-    const finding = serving((version) => internalOrderView({ number: 7, ...content, cost: 77.97 }, version));
+    const placing = serving((acceptsCosts) => ({ order_number: 7, ...(acceptsCosts && { cost: 77.97 }) }));
+    const finding = serving((acceptsCosts) => ({ number: 7, ...content, ...(acceptsCosts && { cost: 77.97 }) }));
 
     expect(await new OrderClient(placing).placeOrder(order)).toMatchObject({ cost: 77.97 });
     expect(await new OrderClient(finding).getOrder(7)).toMatchObject({ order: { cost: 77.97 } });
   });
 
   it('is always requested by CatalogClient from the catalog', async () => {
-    const selling = serving((version) => ({ results: internalSaleViews([sale], version) }));
-    const opening = serving((version) => ({ till: 1, first: 1, open: internalSaleViews([sale], version) }));
+    const selling = serving((acceptsCosts) => ({ results: [acceptsCosts ? sale : withoutCost(sale)] }));
+    const opening = serving((acceptsCosts) => ({ till: 1, first: 1, open: [acceptsCosts ? sale : withoutCost(sale)] }));
     const batch = { term: 1, till: 1, first: 1, recordedThrough: 0, orders: [keyed] };
 
     expect(await new CatalogClient(selling).sell(batch)).toMatchObject({ results: [{ costCents: 7_797 }] });
     expect(await new CatalogClient(opening).openSession(1)).toMatchObject({ till: { open: [sale] } });
   });
-
-  it.each([undefined, '3'])(
-    'is omitted from the catalog’s response to an order service leader that is too old to store costs (Log-Version header: %s)',
-    (header) => {
-      expect(internalSaleViews([sale], header)).toStrictEqual([{ ...keyed, outcome: 'sold' }]);
-    },
-  );
 });

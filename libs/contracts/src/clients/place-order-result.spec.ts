@@ -16,6 +16,7 @@ const outcomes: { readonly [K in OrderOutcome['kind']]: Extract<OrderOutcome, { 
   placed: { kind: 'placed', orderNumber: 7, replayed: true, version: '3;41' },
   unknown_product: { kind: 'unknown_product', detail },
   insufficient_stock: { kind: 'insufficient_stock', detail },
+  price_too_high: { kind: 'price_too_high', detail, price: 99.99 },
   invalid: { kind: 'invalid', detail, errors: [{ pointer: '/quantity', detail: 'must be a whole number' }] },
   key_reused: { kind: 'key_reused', detail },
   no_leader: { kind: 'no_leader', detail, retryAfterMs },

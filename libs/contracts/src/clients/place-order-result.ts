@@ -7,8 +7,8 @@ import { catalogVersionOf, headerNames } from '../routes.js';
 import type { FieldProblem } from '../validation/field-problem.js';
 
 /**
- * The order was placed, and is stored on a majority of the replicas. A computed field is absent if it was not requested,
- * or if the store did not record it.
+ * The order was placed, and is stored on a majority of the replicas. A computed field is absent if the store did not
+ * record it.
  */
 export interface OrderPlaced extends ComputedFields {
   readonly kind: 'placed';
@@ -19,7 +19,7 @@ export interface OrderPlaced extends ComputedFields {
    * The catalog's version after the sale. A read that sends it in `Min-Catalog-Seq` is guaranteed to reflect the sale.
    */
   readonly version?: string | undefined;
-  /** Price × quantity at the time of sale. Absent if it was not requested, or if the store did not record it. */
+  /** Price × quantity at the time of sale. Absent if the store did not record it. */
   readonly cost?: number | undefined;
 }
 
@@ -27,6 +27,8 @@ export interface OrderPlaced extends ComputedFields {
 export type PlaceOrderRefusal =
   | { readonly kind: 'unknown_product'; readonly detail: string }
   | { readonly kind: 'insufficient_stock'; readonly detail: string }
+  /** At the unit price `price`, the order would have cost more than it accepts. */
+  | { readonly kind: 'price_too_high'; readonly detail: string; readonly price: number }
   | { readonly kind: 'invalid'; readonly detail: string; readonly errors: readonly FieldProblem[] }
   /** The idempotency key was already used for an order with different content. */
   | { readonly kind: 'key_reused'; readonly detail: string }
@@ -68,6 +70,7 @@ const retryAfterMsDefault = 1_000;
 const codeOfRejection = {
   unknown_product: 'unknown-product',
   insufficient_stock: 'insufficient-stock',
+  price_too_high: 'price-too-high',
   invalid: 'validation-failed',
   key_reused: 'key-reused',
   no_leader: 'no-leader',
@@ -84,6 +87,8 @@ export function writeRefusal(rejection: PlaceOrderRefusal | NotLeader): ProblemT
       const { leader = null, leaderUrl = null, term } = rejection;
       return { code: 'not-leader', detail, extensions: { leader, leaderUrl, term } };
     }
+    case 'price_too_high':
+      return { code: codeOfRejection[kind], detail, extensions: { price: rejection.price } };
     case 'invalid':
       return { code: codeOfRejection[kind], detail, errors: rejection.errors };
     case 'no_leader':
@@ -104,6 +109,11 @@ export function readRejection(problem: ProblemResponse): PlaceOrderRefusal | und
       return { kind: 'invalid', detail, errors: fieldProblems(problem) };
     case 404:
       return problem.code === 'unknown-product' ? { kind: 'unknown_product', detail } : undefined;
+    case 409: {
+      const { price } = problem.members;
+      const isAboutPrice = problem.code === 'price-too-high' && typeof price === 'number';
+      return isAboutPrice ? { kind: 'price_too_high', detail, price } : undefined;
+    }
     case 422:
       return { kind: 'key_reused', detail };
     case 429:

@@ -1,5 +1,6 @@
+import { writeMaxCost } from '../orders/max-cost.js';
 import { contentOf } from '../orders/order-content.js';
-import { type IncludeQuery, OrderAnswer, type OrderView } from '../orders/order-view.js';
+import { OrderAnswer, type OrderView } from '../orders/order-view.js';
 import { OrderPlacedAnswer } from '../orders/place-order.js';
 import { type OrderOutcome, readPlaced, readRejection } from './place-order-result.js';
 import {
@@ -32,6 +33,20 @@ export type StoreOrderResult =
 export interface ProductCallOptions extends CallOptions {
   /** The `version` of a placed order. The response then reflects that sale, and possibly later ones. */
   readonly minVersion?: string | undefined;
+}
+
+interface IncludeQuery {
+  /** A frontend of 0.10.0 or earlier returns only the computed fields that this list names, such as `cost,time`. */
+  readonly include?: string;
+}
+
+/** An order for `StoreClient.placeOrder`. */
+export interface StoreOrder extends Omit<OrderToPlace, 'maxCostCents'>, IncludeQuery {
+  /**
+   * The highest cost of the whole order, such as `3 * 46.99`, which is rounded to the cent. A dearer order results in
+   * `price_too_high`. By default, the order buys at the current price.
+   */
+  readonly maxCost?: number | undefined;
 }
 
 export interface StoreClientOptions {
@@ -85,10 +100,10 @@ export class StoreClient {
     return unavailableOrThrow(problem, target);
   }
 
-  /** A placed order has the computed fields that `include` names, provided that the store recorded them. */
-  async placeOrder(order: OrderToPlace & IncludeQuery): Promise<OrderOutcome> {
-    const { key, deadlineMs, signal } = order;
-    const headers = { [headerNames.idempotencyKey]: key };
+  /** Places an order at most once for its key. A retry with that key returns the first outcome. */
+  async placeOrder(order: StoreOrder): Promise<OrderOutcome> {
+    const { key, maxCost, deadlineMs, signal } = order;
+    const headers = { [headerNames.idempotencyKey]: key, ...writeMaxCost(maxCost) };
     const { response, target } = await this.sender.post(withQuery(publicRoutes.orders, order), contentOf(order), {
       headers,
       deadlineMs,
@@ -103,7 +118,7 @@ export class StoreClient {
     throw unexpected(problem, target);
   }
 
-  /** The order has the computed fields that `include` names, provided that the store recorded them. */
+  /** Looks an order up by its number. The result has no note. */
   async order(number: number, options: CallOptions & IncludeQuery = {}): Promise<StoreOrderResult> {
     const { response, target } = await this.sender.get(withQuery(orderPath(number), options), options);
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, response, target).data };

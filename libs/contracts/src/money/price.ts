@@ -1,4 +1,5 @@
-const decimalPrice = /^(0|[1-9][0-9]{0,12})(?:\.([0-9]{1,2}))?$/;
+/** Thirteen digits hold the cost of the largest order, and are exact in cents. */
+export const decimalAmount = /^(0|[1-9][0-9]{0,12})(?:\.([0-9]{1,2}))?$/;
 
 /** The maximum price in cents. The sum of 100,000 such prices is still a safe integer. */
 export const priceCentsMax = 9_999_999_999;
@@ -11,12 +12,16 @@ export function toDecimal(cents: number): number {
   return cents / 100;
 }
 
+/** Reads an amount such as `25.99`, `25.9` or `25` as cents; `undefined` for anything else (signs, exponents, spaces). */
+export function parseAmountCents(raw: string): number | undefined {
+  const match = decimalAmount.exec(raw);
+  return match === null ? undefined : Number(match[1]) * 100 + Number((match[2] ?? '').padEnd(2, '0'));
+}
+
 /** Reads a price such as `25.99`, `25.9` or `25` as cents; `undefined` for anything else (signs, exponents, spaces). */
 export function parsePriceCents(raw: string): number | undefined {
-  const match = decimalPrice.exec(raw);
-  if (match === null) return undefined;
-  const cents = Number(match[1]) * 100 + Number((match[2] ?? '').padEnd(2, '0'));
-  return cents <= priceCentsMax ? cents : undefined;
+  const cents = parseAmountCents(raw);
+  return cents !== undefined && cents <= priceCentsMax ? cents : undefined;
 }
 
 /**

@@ -60,11 +60,6 @@ export function logVersionFor(needs: number): number {
   return Math.max(...supportedVersions.filter((version) => version < logVersionWithDeliveries));
 }
 
-/** Whether a caller with this `Log-Version` header knows order costs, as every release since 0.2.0 does. */
-export function acceptsCosts(logVersionHeader: string | undefined): boolean {
-  return Number(logVersionHeader) >= logVersionWithCosts;
-}
-
 /**
  * The body of `POST /log-version`, which allows entries of this version in the catalog's log from now on. The response
  * is 501 while any catalog does not support the version.

@@ -20,8 +20,7 @@ export class OptionalContent {
   @FreeTextProperty({
     lengthMax: 200,
     optional: true,
-    description:
-      'public: anyone can read it with `GET /orders/{number}`, and order numbers are consecutive; line breaks are kept',
+    description: 'for the owner of the store; a lookup does not return it; line breaks are kept',
     example: 'Gift wrap, please',
   })
   readonly note?: string;
@@ -45,6 +44,8 @@ export class OrderContent extends OptionalContent {
 /** An order with its idempotency key. Every retry uses the same key, so the order is placed at most once. */
 export interface OrderRequest extends OrderContent {
   readonly key: string;
+  /** The highest cost that the order accepts. It is not part of the order's content, and is never stored. */
+  readonly maxCostCents?: number | undefined;
 }
 
 /** An order as the order log and the catalog store it. */
@@ -71,14 +72,11 @@ export class KeyedOrder extends OptionalContent implements OrderRequest {
 export const optionalFields: readonly { readonly field: keyof OptionalContent; readonly since: number }[] =
   Object.entries(orderFieldVersions).map(([field, since]) => ({ field: field as keyof OptionalContent, since }));
 
-/**
- * Returns those optional fields of an order that this `version` of the log format supports, or `undefined` if there are
- * none. An empty string counts as absent.
- */
-export function optionalContentOf(order: OptionalContent, version = Infinity): OptionalContent | undefined {
+/** Returns the optional fields of an order, or `undefined` if it has none. An empty string counts as absent. */
+export function optionalContentOf(order: OptionalContent): OptionalContent | undefined {
   let content: OptionalContent | undefined;
-  for (const { field, since } of optionalFields) {
-    if (since <= version && hasField(order, field)) content = { ...content, [field]: order[field] };
+  for (const { field } of optionalFields) {
+    if (hasField(order, field)) content = { ...content, [field]: order[field] };
   }
   return content;
 }
@@ -92,14 +90,11 @@ function hasField(order: OptionalContent, field: keyof OptionalContent): boolean
   return order[field] !== undefined && order[field] !== '';
 }
 
-/**
- * Copies only the `OrderContent` fields of an object. With `version`, it omits the fields that later versions of the
- * log format introduced.
- */
-export function contentOf(order: OrderContent, { version }: { readonly version?: number } = {}): OrderContent {
+/** Copies only the `OrderContent` fields of an object. */
+export function contentOf(order: OrderContent): OrderContent {
   // This does not compile if `OrderContent` declares a field that belongs in `OptionalContent`.
   const required: Required<Omit<OrderContent, keyof OptionalContent>> = { name: order.name, quantity: order.quantity };
-  return { ...required, ...optionalContentOf(order, version) };
+  return { ...required, ...optionalContentOf(order) };
 }
 
 /** Whether two orders have the same content, including their optional fields. */

@@ -8,7 +8,6 @@ export const TimeProperty = (): PropertyDecorator =>
     lengthMin: example.length,
     lengthMax: example.length,
     optional: true,
-    description:
-      'the minute in UTC in which the store recorded the order; present only if `include` names `time`, and only if the store has it',
+    description: 'the minute in UTC in which the store recorded the order; absent only if the store does not have it',
     example,
   });

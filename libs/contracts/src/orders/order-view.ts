@@ -1,7 +1,5 @@
-import { FlagProperty, IntegerProperty, ListProperty, MessageProperty, OneOfProperty } from '../validation/property.js';
+import { FlagProperty, IntegerProperty, ListProperty, MessageProperty } from '../validation/property.js';
 
-import { type FieldList, fieldLists } from './field-list.js';
-import { acceptsCosts } from './log-version.js';
 import { contentOf, OrderContent } from './order-content.js';
 import { CostProperty } from './order-cost.js';
 import { TimeProperty } from './order-time.js';
@@ -27,53 +25,22 @@ export type ComputedField = Exclude<keyof OrderView, keyof OrderContent | 'numbe
 /** The computed fields of an order. Any of them may be missing, because earlier releases did not record it. */
 export type ComputedFields = { readonly [Field in ComputedField]?: OrderView[Field] | undefined };
 
-/** What each computed field is, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */
-const descriptions: Readonly<Record<ComputedField, string>> = {
-  cost: 'the cost of the order',
-  time: 'the time of the order',
-};
+/** The computed fields, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */
+const everyComputedField: Readonly<Record<ComputedField, true>> = { cost: true, time: true };
 
-export const computedFields = Object.keys(descriptions) as readonly ComputedField[];
+export const computedFields = Object.keys(everyComputedField) as readonly ComputedField[];
 
-/** Copies those of the computed `fields` that an order has. */
-export function computedOf(
-  order: ComputedFields,
-  fields: readonly ComputedField[] = computedFields,
-): Pick<OrderView, ComputedField> {
+/** Copies the computed fields that an order has. */
+export function computedOf(order: ComputedFields): Pick<OrderView, ComputedField> {
   const found: Partial<Record<ComputedField, unknown>> = {};
-  for (const field of fields) if (order[field] !== undefined) found[field] = order[field];
+  for (const field of computedFields) if (order[field] !== undefined) found[field] = order[field];
   return found as Pick<OrderView, ComputedField>;
 }
 
-/** The query of `POST /orders` and `GET /orders/:number` on the public port. */
-export class IncludeQuery {
-  @OneOfProperty(fieldLists(computedFields), {
-    optional: true,
-    description: computedFields.map((field) => `\`${field}\` adds ${descriptions[field]} to the response`).join('; '),
-  })
-  readonly include?: FieldList<ComputedField>;
-}
-
-/** The computed fields of a public response: those that the query requests. */
-export function includedFields({ include }: IncludeQuery): readonly ComputedField[] {
-  const requested = include?.split(',') ?? [];
-  return computedFields.filter((field) => requested.includes(field));
-}
-
-/** The computed fields of an internal response. A caller that accepts costs ignores any field that it does not know. */
-export function acceptedFields(logVersionHeader: string | undefined): readonly ComputedField[] {
-  return acceptsCosts(logVersionHeader) ? computedFields : [];
-}
-
-/** The order as the public API returns it: with only the computed fields that the query requests. */
-export function publicOrderView(order: OrderView, query: IncludeQuery): OrderView {
-  return { number: order.number, ...contentOf(order), ...computedOf(order, includedFields(query)) };
-}
-
-/** The order with only the fields that the caller's `Log-Version` supports. The services send all fields. */
-export function internalOrderView(order: OrderView, logVersionHeader: string | undefined): OrderView {
-  const content = contentOf(order, { version: Number(logVersionHeader ?? 0) });
-  return { number: order.number, ...content, ...computedOf(order, acceptedFields(logVersionHeader)) };
+/** The order as the public lookup returns it. Anyone can count order numbers, so it has no note. */
+export function publicOrderView(order: OrderView): OrderView {
+  const { note: _note, ...content } = contentOf(order);
+  return { number: order.number, ...content, ...computedOf(order) };
 }
 
 /** The response to `GET /orders/:number` on the public port. */

@@ -3,14 +3,7 @@ import { IntegerProperty, MessageProperty } from '../validation/property.js';
 import { OrderContent } from './order-content.js';
 import { CostProperty } from './order-cost.js';
 import { TimeProperty } from './order-time.js';
-import {
-  acceptedFields,
-  type ComputedField,
-  type ComputedFields,
-  computedOf,
-  includedFields,
-  type IncludeQuery,
-} from './order-view.js';
+import { type ComputedField, type ComputedFields, computedOf } from './order-view.js';
 
 /** The body of `POST /orders` on the public port. */
 export class PlaceOrderBody extends OrderContent {}
@@ -34,19 +27,10 @@ interface Placed extends ComputedFields {
   readonly orderNumber: number;
 }
 
-/** A placed order as the public API returns it: with only the computed fields that the query requests. */
-export function publicPlacedView(placed: Placed, query: IncludeQuery): OrderPlacedView {
-  return placedView(placed, includedFields(query));
-}
-
-/** A placed order with only the fields that the caller's `Log-Version` supports. The services send all fields. */
-export function internalPlacedView(placed: Placed, logVersionHeader: string | undefined): OrderPlacedView {
-  return placedView(placed, acceptedFields(logVersionHeader));
-}
-
-function placedView(placed: Placed, fields: readonly ComputedField[]): OrderPlacedView {
+/** The body of the response to a placed order. */
+export function placedView(placed: Placed): OrderPlacedView {
   // This does not compile if `OrderPlacedView` lacks a computed field of `OrderView`.
-  const computed: Pick<OrderPlacedView, ComputedField> = computedOf(placed, fields);
+  const computed: Pick<OrderPlacedView, ComputedField> = computedOf(placed);
   return { order_number: placed.orderNumber, ...computed };
 }
 

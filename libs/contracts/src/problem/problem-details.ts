@@ -1,5 +1,5 @@
 import { FieldProblem } from '../validation/field-problem.js';
-import { IntegerProperty, ListProperty, MessageProperty, TextProperty } from '../validation/property.js';
+import { IntegerProperty, ListProperty, MessageProperty, PriceProperty, TextProperty } from '../validation/property.js';
 
 import { type ProblemCode, problemTypes, problemTypeUri } from './problem-types.js';
 
@@ -36,6 +36,9 @@ export class ProblemDetails {
 
   @ListProperty(FieldProblem, { countMax: 50, optional: true, description: 'validation errors in the request body' })
   errors?: readonly FieldProblem[];
+
+  @PriceProperty({ optional: true, description: 'the unit price at which an order was refused as `price-too-high`' })
+  price?: number;
 
   @MessageProperty(ErrorSummary)
   error!: ErrorSummary;

@@ -13,6 +13,7 @@ export const problemTypes = {
   'method-not-allowed': { title: 'The method is not allowed here', status: 405 },
   'request-timeout': { title: 'The request did not arrive in time', status: 408 },
   conflict: { title: 'The request conflicts with the current state', status: 409 },
+  'price-too-high': { title: 'The order costs more than it accepts', status: 409 },
   'stale-fence': { title: 'The caller was deposed', status: 412 },
   'payload-too-large': { title: 'The body is too large', status: 413 },
   'uri-too-long': { title: 'The URL is too long', status: 414 },

@@ -1,4 +1,4 @@
-import { acceptsCosts } from '../orders/log-version.js';
+import { priceCentsMax } from '../money/price.js';
 import { KeyedOrder } from '../orders/order-content.js';
 import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/property.js';
 
@@ -76,20 +76,19 @@ export class SaleResult {
 
   @CostCentsProperty()
   costCents?: number;
+
+  @IntegerProperty({
+    max: priceCentsMax,
+    optional: true,
+    description: 'the unit price, if it exceeded what the order accepts; the outcome is then `unknown_product`',
+  })
+  refusedPriceCents?: number;
 }
 
 /** The response to a batch of sales: one result per order. */
 export class SaleResults {
   @ListProperty(SaleResult, { countMax: salesPerBatchMax })
   results!: SaleResult[];
-}
-
-/** Removes `costCents` from the sales if the `Log-Version` header shows that the caller's release predates it. */
-export function internalSaleViews<T extends SaleResult>(
-  sales: readonly T[],
-  logVersionHeader: string | undefined,
-): T[] {
-  return acceptsCosts(logVersionHeader) ? [...sales] : sales.map(withoutCost);
 }
 
 /** Returns a copy of the sale without `costCents`, which is the form that earlier releases use. */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, wholeCollection } from '@quorumkit/cache';
-import { InjectReplicatedLog, LeaderError, type ProposeOptions, type ReplicatedLog } from '@quorumkit/leader';
+import { LeaderError, type ProposeOptions } from '@quorumkit/leader';
 import {
   correctedQuantityMax,
   logVersionWithCorrections,
@@ -10,14 +10,13 @@ import {
 } from '@toystore/contracts';
 import { productCollection, productKey } from '../../products/product-key.js';
 import { LogVersion } from '../../upgrade/log-version.js';
+import { PriceGate } from '../prices/price-gate.js';
 import type {
   CorrectCommand,
   Correction,
   CorrectionVerdict,
   DeliverCommand,
   Delivery,
-  StockCommand,
-  StockResult,
 } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
@@ -36,7 +35,7 @@ export type CorrectionOutcome =
 export class CorrectToys {
   constructor(
     private readonly machine: StockStateMachine,
-    @InjectReplicatedLog('catalog') private readonly log: ReplicatedLog<StockCommand, StockResult>,
+    private readonly prices: PriceGate,
     private readonly publisher: CachePublisher,
     private readonly logVersion: LogVersion,
   ) {}
@@ -86,7 +85,7 @@ export class CorrectToys {
 
   /** Proposes a toy's update or removal. The same entry upgrades the log format, so no upgrade happens without one. */
   private async propose(correction: Correction | Delivery, options: ProposeOptions): Promise<CorrectionOutcome> {
-    const { result, replayed } = await this.log.propose(commandFor(correction), options);
+    const { result, replayed } = await this.prices.proposeChange(commandFor(correction), options);
     if (result.kind !== 'correction') throw new Error(`A correction had a result of the kind ${result.kind}.`);
     return isDeepStrictEqual(result.correction, correction) ? { ...result.verdict, replayed } : { kind: 'key_reused' };
   }

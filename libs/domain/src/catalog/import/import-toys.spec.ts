@@ -3,8 +3,8 @@ import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { ImportToys } from './import-toys.js';
 
 function catalog() {
-  const { machine, log, publisher, invalidated } = new ImmediateCatalog({ tux: 5 });
-  return { importToys: new ImportToys(machine, log, publisher), machine, invalidated };
+  const { machine, prices, publisher, invalidated } = new ImmediateCatalog({ tux: 5 });
+  return { importToys: new ImportToys(machine, prices, publisher), machine, invalidated };
 }
 
 const list = [

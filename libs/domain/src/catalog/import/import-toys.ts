@@ -1,16 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { CachePublisher, wholeCollection } from '@quorumkit/cache';
-import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
 import { productsMax, versionNeededByProducts } from '@toystore/contracts';
 import { productCollection } from '../../products/product-key.js';
 import { LogVersion } from '../../upgrade/log-version.js';
-import type {
-  ImportCommand,
-  ImportOutcome,
-  InitialProduct,
-  StockCommand,
-  StockResult,
-} from '../stock/stock-command.js';
+import { PriceGate } from '../prices/price-gate.js';
+import type { ImportCommand, ImportOutcome, InitialProduct, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 /** Adds new toys and updates prices in a running catalog. It is safe to import the same list again at any time. */
@@ -18,7 +12,7 @@ import { StockStateMachine } from '../stock/stock-state-machine.js';
 export class ImportToys {
   constructor(
     private readonly machine: StockStateMachine,
-    @InjectReplicatedLog('catalog') private readonly log: ReplicatedLog<StockCommand, StockResult>,
+    private readonly prices: PriceGate,
     private readonly publisher: CachePublisher,
     private readonly logVersion?: LogVersion,
   ) {}
@@ -46,7 +40,7 @@ export class ImportToys {
     // One request per cache invalidates all products. It is sent even if nothing changed, because an earlier attempt
     // may have ended before the caches acknowledged it.
     const { result } = await this.publisher.mutate<StockResult>(wholeCollection(productCollection), async () => {
-      const { index, result } = await this.log.propose(
+      const { index, result } = await this.prices.proposeChange(
         { kind: 'import', products, productsMax, fields },
         { deadline, needs: versionNeededByProducts(products) },
       );

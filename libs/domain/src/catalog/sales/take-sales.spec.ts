@@ -3,8 +3,8 @@ import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { TakeSales } from './take-sales.js';
 
 function newCatalog() {
-  const { machine, log, publisher, invalidated } = new ImmediateCatalog({ tux: 5, fox: 5 });
-  return { takeSales: new TakeSales(machine, log, publisher), machine, invalidated };
+  const { machine, log, prices, publisher, invalidated } = new ImmediateCatalog({ tux: 5, fox: 5 });
+  return { takeSales: new TakeSales(machine, log, publisher, prices), machine, invalidated };
 }
 
 const order = (key: string, name = 'tux', quantity = 2) => ({ key, fingerprint: '00000000000000aa', name, quantity });

@@ -1,6 +1,7 @@
 import { type SaleResult, withoutCost } from '@toystore/contracts';
+import { isPlaceholder, refusedPriceIn } from '../../price-refusal/price-refusal.js';
 import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
-import type { OpenSale, RecordedOutcome } from './stock-command.js';
+import type { OpenSale } from './stock-command.js';
 
 /** The snapshot form of `SalesSessions`. `till` numbers the order leader's current session with the catalog. */
 export interface SessionContents {
@@ -54,21 +55,16 @@ export class SalesSessions {
     return till === this.session && first > this.recordedThrough && first <= next;
   }
 
-  /** Returns the outcome of the sale with this number, or undefined if that sale is not (or no longer) stored. */
-  outcomeOf(number: number): RecordedOutcome | undefined {
-    return this.sales[number - this.recordedThrough - 1]?.outcome;
-  }
-
   /** Returns a sale's stored result, for an order leader that resends it, or undefined if it is not stored. */
   resultOf(number: number): SaleResult | undefined {
-    const outcome = this.outcomeOf(number);
-    if (outcome === undefined) return undefined;
-    const costCents = this.sales[number - this.recordedThrough - 1]?.costCents;
-    return costCents === undefined ? { outcome } : { outcome, costCents };
+    const sale = this.sales[number - this.recordedThrough - 1];
+    return sale === undefined ? undefined : resultOf(sale);
   }
 
-  record(sale: OpenSale): void {
+  /** Stores the next sale, and returns its result. */
+  record(sale: OpenSale): SaleResult {
     this.sales.push(sale);
+    return resultOf(sale);
   }
 
   forgetThrough(number: number): void {
@@ -101,4 +97,10 @@ export class SalesSessions {
       return costCents === undefined ? sale : { ...sale, costCents };
     });
   }
+}
+
+function resultOf(sale: OpenSale): SaleResult {
+  const { outcome, costCents } = sale;
+  if (isPlaceholder(sale)) return { outcome, refusedPriceCents: refusedPriceIn(sale) };
+  return costCents === undefined ? { outcome } : { outcome, costCents };
 }

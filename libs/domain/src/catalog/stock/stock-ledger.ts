@@ -321,9 +321,7 @@ export class StockLedger {
       const number = first + offset;
       const known = this.sessions.resultOf(number);
       if (known !== undefined) return known;
-      const result = this.sellOne(order, digestIdOfSale(number));
-      this.sessions.record({ ...order, ...result });
-      return result;
+      return this.sessions.record({ ...order, ...this.sellOne(order, digestIdOfSale(number)) });
     });
     return { kind: 'sold', outcomes: results.map(({ outcome }) => outcome), results };
   }

@@ -1,5 +1,6 @@
 import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
-import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
+import type { Election, Outcome, ReplicatedLog } from '@quorumkit/leader';
+import { PriceGate } from '../prices/price-gate.js';
 import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
@@ -22,6 +23,8 @@ export class ImmediateCatalog {
       return { index: this.machine.ledger.sequence, term: 1, result, replayed: false };
     },
   } as unknown as ReplicatedLog<StockCommand, StockResult>;
+
+  readonly prices = new PriceGate(this.log, { state: () => ({ term: 1 }) } as Election);
 
   readonly publisher = {
     mutate: async <T>(keys: Keys | ((result: T) => Keys), commit: () => Promise<Committed<T>>) => {

@@ -26,6 +26,7 @@ export function judgeResponse(response: PlaceOrderResult, inDoubt: boolean): Att
     case 'placed':
     case 'unknown_product':
     case 'insufficient_stock':
+    case 'price_too_high':
     case 'invalid':
     case 'key_reused':
       return { kind: 'final', outcome: response };

@@ -1,6 +1,5 @@
 import {
   computedOf,
-  type KeyedOrder,
   keyedOrderOf,
   type OrderContent,
   type OrderRequest,
@@ -11,9 +10,10 @@ import {
 } from '@toystore/contracts';
 import type { CatalogReachability } from '../batching/catalog-reachability.js';
 import { fingerprintOf } from '../ledger/hashed-facts.js';
-import type { KeyLookup, Settlement } from '../ledger/order-command.js';
+import type { KeyLookup, Verdict } from '../ledger/order-command.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 import type { Leadership } from '../batching/leadership.js';
+import type { LimitedOrder } from '../batching/pending-orders.js';
 import type { SalesBatcher } from '../batching/sales-batcher.js';
 import type { SettlementWaiters } from '../replies/settlement-waiters.js';
 import { type AdmissionOptions, admissionOptionsDefault } from './admission-options.js';
@@ -26,6 +26,7 @@ import {
   notSold,
   outcomeUnknown,
   overloaded,
+  priceTooHigh,
   unavailable,
 } from './rejections.js';
 
@@ -67,16 +68,15 @@ export class PlaceOrder {
     }
     this.inFlight += 1;
     try {
-      return await this.placeOrReplay(
-        keyedOrderOf({ fingerprint: fingerprintOf(request), ...request }),
-        request.deadline,
-      );
+      const { maxCostCents, deadline } = request;
+      const order = keyedOrderOf({ fingerprint: fingerprintOf(request), ...request });
+      return await this.placeOrReplay(maxCostCents === undefined ? order : { maxCostCents, ...order }, deadline);
     } finally {
       this.inFlight -= 1;
     }
   }
 
-  private async placeOrReplay(request: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+  private async placeOrReplay(request: LimitedOrder, deadline: number): Promise<PlaceOrderResult> {
     const { order, known } = this.lookUp(request);
     switch (known.kind) {
       case 'finished':
@@ -100,7 +100,7 @@ export class PlaceOrder {
    * release must apply those logs identically. A key that is known in the requested spelling therefore takes
    * precedence.
    */
-  private lookUp(request: KeyedOrder): { readonly order: KeyedOrder; readonly known: KeyLookup } {
+  private lookUp(request: LimitedOrder): { readonly order: LimitedOrder; readonly known: KeyLookup } {
     const { machine, leadership } = this.ports;
     for (const key of [request.key, otherSpellingOf(request.key)]) {
       if (key === undefined) continue;
@@ -115,7 +115,7 @@ export class PlaceOrder {
    * Places an order whose key is not in the log. It first waits for the leader's session with the catalog, and for a log
    * version that supports the order's optional fields.
    */
-  private async placeNew(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+  private async placeNew(order: LimitedOrder, deadline: number): Promise<PlaceOrderResult> {
     const { leadership, reachability, fields } = this.ports;
     const { sales } = leadership;
     if (sales === undefined) return leadership.notLeader();
@@ -139,13 +139,13 @@ export class PlaceOrder {
    * Repeats the lookup of the idempotency key after a wait, during which an earlier leader or another request may have
    * sold the order. The repetition ends at the latest when `placeNew` finds that the deadline has passed.
    */
-  private startOver(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> | PlaceOrderResult {
+  private startOver(order: LimitedOrder, deadline: number): Promise<PlaceOrderResult> | PlaceOrderResult {
     const { leadership } = this.ports;
     return leadership.isServing ? this.placeOrReplay(order, deadline) : leadership.notLeader();
   }
 
   /** Passes the order to the batcher and waits. Without an outcome, it reports whether the order may have been sold. */
-  private async sell(sales: SalesBatcher, order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+  private async sell(sales: SalesBatcher, order: LimitedOrder, deadline: number): Promise<PlaceOrderResult> {
     const { leadership, waiters, reachability } = this.ports;
     const overload = sales.isPending(order.key) ? undefined : this.overload();
     if (overload !== undefined) return overload;
@@ -178,7 +178,7 @@ export class PlaceOrder {
    * Waits for the outcome of an intent: an order that an earlier release logged before its sale, and that has no
    * outcome yet.
    */
-  private async awaitIntent(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
+  private async awaitIntent(order: LimitedOrder, deadline: number): Promise<PlaceOrderResult> {
     const settlement = await this.ports.waiters.wait({ ...order, deadline });
     return settlement === undefined
       ? outcomeUnknown('the order is recorded, but the catalog did not respond in time')
@@ -186,7 +186,8 @@ export class PlaceOrder {
   }
 
   /** The computed fields are read from the ledger, so the first response and every retry report the same values. */
-  private resultOf(settlement: Settlement, order: OrderContent, { replayed }: { replayed: boolean }): PlaceOrderResult {
+  private resultOf(settlement: Verdict, order: OrderContent, { replayed }: { replayed: boolean }): PlaceOrderResult {
+    if (settlement.kind === 'price_refused') return priceTooHigh(settlement.priceCents, order);
     if (settlement.kind !== 'placed') return notSold(settlement.reason, order);
     const { number, version } = settlement;
     const computed = computedOf(this.ports.machine.ledger.findOrder(number) ?? {});

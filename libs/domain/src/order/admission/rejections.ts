@@ -1,4 +1,4 @@
-import { optionalContentOf, type OrderContent, type PlaceOrderRefusal } from '@toystore/contracts';
+import { optionalContentOf, type OrderContent, type PlaceOrderRefusal, toDecimal } from '@toystore/contracts';
 import type { RejectionReason } from '../ledger/order-command.js';
 
 type RejectionOf<K extends PlaceOrderRefusal['kind']> = Extract<PlaceOrderRefusal, { kind: K }>;
@@ -13,6 +13,14 @@ export function notSold(reason: RejectionReason, { name, quantity }: OrderConten
       ? `There is no product '${name}'.`
       : `There are fewer than ${quantity} of '${name}' in stock.`;
   return { kind: reason, detail };
+}
+
+/** The rejection for an order that would have cost more than the first request with its key accepted. */
+export function priceTooHigh(priceCents: number, { name, quantity }: OrderContent): RejectionOf<'price_too_high'> {
+  const price = toDecimal(priceCents);
+  const cost = toDecimal(priceCents * quantity);
+  const detail = `The price of '${name}' is ${price.toFixed(2)}, so the order would cost ${cost.toFixed(2)}, which is more than it accepted. Nothing was placed. To buy at this price, order again with a new Idempotency-Key and a higher Max-Cost.`;
+  return { kind: 'price_too_high', detail, price };
 }
 
 export const keyReused: RejectionOf<'key_reused'> = {

@@ -1,8 +1,14 @@
 import { type KeyedOrder, keyedOrderOf, type SaleResult } from '@toystore/contracts';
+import { placeholderFor } from '../../price-refusal/price-refusal.js';
 import type { RecordedSale } from '../ledger/order-command.js';
 
+/** An order with the highest cost that it accepts, which no log stores. */
+export interface LimitedOrder extends KeyedOrder {
+  readonly maxCostCents?: number | undefined;
+}
+
 /** An order that has arrived at the leader and is not in the log yet. */
-export interface PendingOrder extends KeyedOrder {
+export interface PendingOrder extends LimitedOrder {
   /**
    * `waiting`: the catalog has certainly deducted no stock for the order. `sent`: the catalog may have processed it.
    * `sold`: the catalog has returned its outcome. `refused`: the catalog does not accept it, and has not sold it.
@@ -78,7 +84,7 @@ export class PendingOrders {
     return this.byKey.get(key);
   }
 
-  add(order: KeyedOrder): PendingOrder {
+  add(order: LimitedOrder): PendingOrder {
     const taken: PendingOrder = { stage: 'waiting', requests: 0, ...order };
     this.byKey.set(order.key, taken);
     this.waiting.set(order.key, taken);
@@ -175,8 +181,9 @@ export class PendingOrders {
       const result = results[offset];
       if (result === undefined) throw new RangeError(`the catalog gave no outcome for order ${offset} of a batch`);
       order.stage = 'sold';
-      const { outcome, costCents } = result;
-      this.sold.push({ ...keyedOrderOf(order), outcome, ...(costCents !== undefined && { costCents }) });
+      const { outcome, costCents, refusedPriceCents } = result;
+      const logged = refusedPriceCents === undefined ? keyedOrderOf(order) : placeholderFor(order, refusedPriceCents);
+      this.sold.push({ ...logged, outcome, ...(costCents !== undefined && { costCents }) });
     });
     this.next += this.sent.length;
     this.sent = [];

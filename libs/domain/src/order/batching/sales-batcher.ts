@@ -1,19 +1,20 @@
 import {
   isDefiniteFailure,
-  type KeyedOrder,
   keyedOrderOf,
   logVersionMin,
+  maxPricesOf,
   salesPerBatchMax,
   type SessionView,
   UnexpectedAnswerError,
   unreachable,
 } from '@toystore/contracts';
+import { isPlaceholder, standsFor } from '../../price-refusal/price-refusal.js';
 import { BatchSpans } from '../../tracing/batch-spans.js';
 import { describeTooOld } from '../../upgrade/old-member-check.js';
 import type { SalesCommand } from '../ledger/order-command.js';
 import { type CatalogCall, ErrorResponse, type LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
-import { type PendingOrder, PendingOrders } from './pending-orders.js';
+import { type LimitedOrder, type PendingOrder, PendingOrders } from './pending-orders.js';
 import { SalesHold } from './sales-hold.js';
 
 /**
@@ -129,12 +130,13 @@ export class SalesBatcher {
   }
 
   /**
-   * Accepts an order, or joins the pending order with the same key. Returns undefined if that pending order has
-   * different content.
+   * Accepts an order, or joins the pending order with the same key, whose highest cost then applies. Returns undefined
+   * if that pending order has different content.
    */
-  take(order: KeyedOrder): PendingOrder | undefined {
+  take(order: LimitedOrder): PendingOrder | undefined {
     const taken = this.pending.find(order.key) ?? this.pending.add(order);
-    if (taken.fingerprint !== order.fingerprint) return undefined;
+    const isSame = isPlaceholder(taken) ? standsFor(taken, order.fingerprint) : taken.fingerprint === order.fingerprint;
+    if (!isSame) return undefined;
     taken.requests += 1;
     this.spans.remember(taken);
     this.work.notify();
@@ -238,7 +240,10 @@ export class SalesBatcher {
     const orders = items.map(keyedOrderOf);
     const recordedThrough = ledger.salesThrough ?? 0;
     const reply = await catalog
-      .sell({ term: this.term.number, till, first, recordedThrough, orders }, call)
+      .sell(
+        { term: this.term.number, till, first, recordedThrough, orders },
+        { ...call, maxPrices: maxPricesOf(items) },
+      )
       .catch((error: unknown) => {
         if (error instanceof UnexpectedAnswerError && refusalStatuses.has(error.status))
           return { kind: 'refused', error } as const;

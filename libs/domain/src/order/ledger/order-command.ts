@@ -1,9 +1,9 @@
 import type { KeyedOrder } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
 import type { IntentCommand, IntentResult, OutcomesCommand } from './legacy/intent-commands.js';
-import type { DebitOutcome, Settlement } from './settlement.js';
+import type { DebitOutcome, Settlement, Verdict } from './settlement.js';
 
-export type { DebitOutcome, RejectionReason, Settlement } from './settlement.js';
+export type { DebitOutcome, RejectionReason, Settlement, Verdict } from './settlement.js';
 
 /**
  * The commands of the replicated order log. Later releases read the same entries, so fields may be added but never
@@ -63,7 +63,7 @@ export type KeyLookup =
   | { readonly kind: 'unknown' }
   /** An earlier release has logged the order as an intent, which has no outcome yet. */
   | { readonly kind: 'open'; readonly intent: number }
-  | { readonly kind: 'finished'; readonly settlement: Settlement }
+  | { readonly kind: 'finished'; readonly settlement: Verdict }
   | { readonly kind: 'conflict' };
 
 /**

@@ -19,6 +19,7 @@ import type {
 } from './order-command.js';
 import { type CommonContents, decodeSnapshot, encodeSnapshot } from './order-snapshot.js';
 import { type PlacedOrder, PlacedOrders } from './placed-orders.js';
+import { verdictFor } from './settlement.js';
 import { StateHash } from './state-hash.js';
 
 /**
@@ -90,9 +91,8 @@ export class OrderLedger {
     if (open !== undefined) return open;
     const finished = this.keys.find(key);
     if (finished === undefined) return { kind: 'unknown' };
-    return finished.fingerprint === fingerprint
-      ? { kind: 'finished', settlement: finished.settlement }
-      : { kind: 'conflict' };
+    const settlement = verdictFor(finished, fingerprint);
+    return settlement === undefined ? { kind: 'conflict' } : { kind: 'finished', settlement };
   }
 
   /**

@@ -1,3 +1,5 @@
+import { refusedPriceIn, standsFor } from '../../price-refusal/price-refusal.js';
+
 export type RejectionReason = 'insufficient_stock' | 'unknown_product';
 
 export type DebitOutcome = 'sold' | RejectionReason;
@@ -19,4 +21,20 @@ export interface FinishedKey {
   readonly settlement: Settlement;
   /** The timestamp of the log entry that recorded the order's outcome, in ms. */
   readonly finishedAt: number;
+}
+
+/** What a request receives: the settlement of its order, or the refusal that a placeholder records. */
+export type Verdict = Settlement | { readonly kind: 'price_refused'; readonly priceCents: number };
+
+/** Returns what a finished key means for the order with this fingerprint, or undefined if it belongs to another order. */
+export function verdictFor(
+  finished: Pick<FinishedKey, 'fingerprint' | 'settlement'>,
+  fingerprint: string,
+): Verdict | undefined {
+  const { settlement } = finished;
+  if (finished.fingerprint === fingerprint) return settlement;
+  const mayBePlaceholder = settlement.kind === 'refused' && settlement.reason === 'unknown_product';
+  return mayBePlaceholder && standsFor(finished, fingerprint)
+    ? { kind: 'price_refused', priceCents: refusedPriceIn(finished) }
+    : undefined;
 }

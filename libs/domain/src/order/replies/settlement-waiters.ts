@@ -1,10 +1,11 @@
-import type { SettledOrder, Settlement } from '../ledger/order-command.js';
+import type { SettledOrder, Verdict } from '../ledger/order-command.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
+import { verdictFor } from '../ledger/settlement.js';
 
 interface Waiter {
   readonly key: string;
   readonly fingerprint: string;
-  readonly finish: (settlement: Settlement | undefined) => void;
+  readonly finish: (settlement: Verdict | undefined) => void;
   deadline: number;
   timer: NodeJS.Timeout;
 }
@@ -38,7 +39,7 @@ export class SettlementWaiters {
   }
 
   /** Resolves to the outcome as soon as it is applied, or to undefined if that has not happened by the deadline. */
-  wait(request: SettlementWait): Promise<Settlement | undefined> {
+  wait(request: SettlementWait): Promise<Verdict | undefined> {
     const known = this.machine.ledger.lookup(request.key, request.fingerprint);
     return known.kind === 'finished' ? Promise.resolve(known.settlement) : this.waitForNew(request);
   }
@@ -47,7 +48,7 @@ export class SettlementWaiters {
    * Like `wait`, but skips the costly search for an existing outcome of the order. The caller must have checked, in the
    * same turn of the event loop, that the idempotency key has none.
    */
-  waitForNew({ key, fingerprint, deadline }: SettlementWait): Promise<Settlement | undefined> {
+  waitForNew({ key, fingerprint, deadline }: SettlementWait): Promise<Verdict | undefined> {
     return new Promise((resolve) => {
       const waiter: Waiter = {
         key,
@@ -83,9 +84,9 @@ export class SettlementWaiters {
   }
 
   /** Another leader may have accepted a different order under the same key. Its outcome is not the waiter's. */
-  private finish({ key, fingerprint, settlement }: SettledOrder): void {
-    for (const waiter of [...(this.byKey.get(key) ?? [])])
-      waiter.finish(waiter.fingerprint === fingerprint ? settlement : undefined);
+  private finish(settled: SettledOrder): void {
+    for (const waiter of [...(this.byKey.get(settled.key) ?? [])])
+      waiter.finish(verdictFor(settled, waiter.fingerprint));
   }
 
   private recheck(): void {

@@ -161,7 +161,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     edits: [
       [
         `${catalog}/stock/sales-sessions.js`,
-        'return this.sales[number - this.recordedThrough - 1]?.outcome;',
+        'return sale === undefined ? undefined : resultOf(sale);',
         'return undefined;',
       ],
     ],

@@ -6,6 +6,7 @@ import {
   type LogVersionResult,
   type SalesBatch,
   type SalesBatchResult,
+  type SalesCallOptions,
   type SessionResult,
   UnexpectedAnswerError,
 } from '@toystore/contracts';
@@ -61,10 +62,10 @@ export class CatalogCalls extends CatalogClient {
     return reply;
   }
 
-  override async sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
+  override async sell(batch: SalesBatch, options: SalesCallOptions = {}): Promise<SalesBatchResult> {
     const serve = (catalog: Catalog): Promise<SalesBatchResult | Refusal | Misdirected> => {
       const refusal = this.refusalOf(batch, catalog);
-      return refusal === undefined ? catalog.sell(batch) : Promise.resolve(refusal);
+      return refusal === undefined ? catalog.sell(batch, options.maxPrices) : Promise.resolve(refusal);
     };
     const summary = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
     const call = { what: 'POST /sales', summary, term: batch.term, serve };

@@ -12,6 +12,7 @@ import type {
   DebitBatch,
   DebitBatchResult,
   LogVersionResult,
+  MaxPrices,
   SalesBatch,
   SalesBatchResult,
   StockResult as StockResponse,
@@ -28,6 +29,7 @@ import {
   ImportToys,
   type InitialProduct,
   LoggedLeases,
+  PriceGate,
   ReadStock,
   Restock,
   type StockCommand,
@@ -139,6 +141,7 @@ export class Catalog extends GroupMember<Run> {
           after: (command) => (command.kind === 'till' ? 'session logged' : 'sale logged'),
         });
         const restockLog = this.watched(log, { after: 'restock logged' });
+        const prices = new PriceGate(log, hosted.election);
         const epoch = new CatalogEpoch();
         const leases = new LoggedLeases(machine, log);
         const logVersion = logVersionOf(store, process, hosted);
@@ -149,12 +152,12 @@ export class Catalog extends GroupMember<Run> {
           epoch,
           leadership: new CatalogLeadership(epoch, hosted.election, store.hasStandBys),
           opening: new CatalogOpening(machine, log, publisher, leases, epoch, { read: () => this.initialStock() }),
-          importToys: new ImportToys(machine, log, publisher),
-          correctToys: new CorrectToys(machine, log, publisher, logVersion),
+          importToys: new ImportToys(machine, prices, publisher),
+          correctToys: new CorrectToys(machine, prices, publisher, logVersion),
           readStock: new ReadStock(machine, epoch),
           restock: new Restock(machine, restockLog, publisher, epoch),
           takeDebits: new TakeDebits(machine, debitLog, publisher),
-          takeSales: new TakeSales(machine, salesLog, publisher),
+          takeSales: new TakeSales(machine, salesLog, publisher, prices),
           subscribers: endpoint,
         };
       },
@@ -204,12 +207,12 @@ export class Catalog extends GroupMember<Run> {
   }
 
   /** Handles `POST /sales`, which deducts stock for a batch of orders before they are written to the order log. */
-  async sell(batch: SalesBatch): Promise<SalesBatchResult | Misdirected> {
+  async sell(batch: SalesBatch, maxPrices?: MaxPrices): Promise<SalesBatchResult | Misdirected> {
     const { run, store, name } = this;
     store.points.reach('sale arrived', name);
     if (run === undefined || !run.leadership.isServing) return this.notOpen;
     return this.orLater(async () => {
-      const taken = await run.takeSales.take(batch);
+      const taken = await run.takeSales.take(batch, maxPrices);
       store.points.reach('sale answered', name);
       if (taken.kind === 'fenced') return { kind: 'stale_term', term: taken.term };
       if (taken.kind === 'closed') return { kind: 'till_closed' };

@@ -58,6 +58,7 @@ export class TwoRounds {
     }
     const settlement = await this.service.waiters.wait({ ...order, deadline });
     if (settlement === undefined) return { kind: 'outcome_unknown', detail: 'the intent is open' };
+    if (settlement.kind === 'price_refused') return { kind: 'key_reused', detail: 'another fingerprint' };
     return settlement.kind === 'placed'
       ? { kind: 'placed', orderNumber: settlement.number, replayed: false, version: settlement.version }
       : { kind: settlement.reason, detail: 'not sold' };

@@ -1,5 +1,5 @@
 import type { KeyedOrder } from '@toystore/contracts';
-import type { DebitOutcome, Settlement } from '../settlement.js';
+import type { DebitOutcome, Verdict } from '../settlement.js';
 
 /**
  * An order that was logged before the catalog was asked to deduct its stock. Only earlier releases write this command.
@@ -30,6 +30,6 @@ export type IntentResult =
   | { readonly kind: 'opened'; readonly intent: number }
   /** An identical order with this idempotency key is pending under the id `intent`. The caller waits for it. */
   | { readonly kind: 'joined'; readonly intent: number }
-  | { readonly kind: 'finished'; readonly settlement: Settlement }
+  | { readonly kind: 'finished'; readonly settlement: Verdict }
   /** The key was already used for a different order. */
   | { readonly kind: 'conflict' };
