@@ -1,8 +1,6 @@
 # Runs each process of the store in its own container. Start it with `docker compose up --build`.
 #
-# Put a shop's CURRENCY and RESTOCK into compose.override.yaml, for all five services. Otherwise they come from the shell,
-# and a start from a new shell turns restocking back on. Compose does not read .env.local. The override file takes
-# precedence over the shell, and `-f` skips it. docs/store/containers.md has an example.
+# CURRENCY and RESTOCK come from the shell. The catalog stores them, so a later start need not set them again.
 #
 # The catalog and the replicas listen on all addresses, because a container can rejoin the network with another address.
 # An override with host networking must set their HOST, or their ports are open to other machines.
@@ -18,8 +16,8 @@ x-settings: &settings
   DATA_DIR: /data
   CLUSTER_SECRET_FILE: /secret/cluster-secret # the first process to start creates this file
   CATALOG_URL: http://catalog:8082
-  CURRENCY: ${CURRENCY:-USD}
-  RESTOCK: ${RESTOCK:-on}
+  CURRENCY: ${CURRENCY:-}
+  RESTOCK: ${RESTOCK:-}
 x-members: &members order-1=http://order-1:8091;1,order-2=http://order-2:8092;1,order-3=http://order-3:8093;1
 
 services:

@@ -18,8 +18,8 @@ metadata: { name: toystore }
 data: # every process receives these settings; ../reference/settings.md lists the others
   MEMBERS: order-0=http://order-0.order:8091;1,order-1=http://order-1.order:8091;1,order-2=http://order-2.order:8091;1
   CATALOG_MEMBERS: catalog-0=http://catalog-0.catalog:8082;1,catalog-1=http://catalog-1.catalog:8082;1,catalog-2=http://catalog-2.catalog:8082;1
-  CURRENCY: USD
-  RESTOCK: 'on' # 'off' disables restocking; keep the quotes
+  # CURRENCY: EUR
+  # RESTOCK: 'off' # keep the quotes
   HOST: 0.0.0.0 # use '::' if pods have only IPv6 addresses
   NODE_OPTIONS: --max-old-space-size=128 --max-semi-space-size=8 # enough for ten million orders
 ---

@@ -18,7 +18,7 @@ cat > "$work/new.toystore"
 # the orders that the file lacks.
 trap 'rm -rf "$work/order" "$work/catalog" "$work/new.toystore"' EXIT
 ln -s "$DATA_DIR" "$work/$kind"
-printf 'CURRENCY=%s\nRESTOCK=%s\n' "${CURRENCY:-USD}" "${RESTOCK:-on}" |
+printf 'CURRENCY=%s\nRESTOCK=%s\n' "${CURRENCY:-}" "${RESTOCK:-}" |
   NODE_OPTIONS='' node tools/lab/dist/main.js import "$work/new.toystore" --replace --env /dev/stdin --data-dir "$work"
 
 # The import has moved only the link into the newest archive, so put the old files in its place. They are copied, so

@@ -13,6 +13,7 @@ import { ProjectionModule } from './projection/projection.module.js';
 import { ReplicationModule } from './replication/replication.module.js';
 import { RestockModule } from './restock/restock.module.js';
 import { SalesModule } from './sales/sales.module.js';
+import { SettingsModule } from './settings/settings.module.js';
 import { StockModule } from './stock/stock.module.js';
 import { ToysModule } from './toys/toys.module.js';
 
@@ -38,6 +39,7 @@ import { ToysModule } from './toys/toys.module.js';
     ProductsModule,
     SalesModule,
     RestockModule,
+    SettingsModule,
     ToysModule,
     AuditModule,
     CorrectionsModule,

@@ -31,7 +31,8 @@ beforeEach(async () => {
       await writeFile(join(folder, id, 'toys.csv'), 'name,quantity,price\ntux,10,25.99\n');
       const store = new MemoryLogStore({ name: id });
       const member = { id, ids, network };
-      catalogs.set(id, await CatalogApp.start({ store, folder: join(folder, id), leaseMs, member }));
+      const env = id === 'catalog' ? { CURRENCY: 'EUR' } : { CURRENCY: '' };
+      catalogs.set(id, await CatalogApp.start({ store, folder: join(folder, id), leaseMs, member, env }));
     }),
   );
 }, waitTimeoutMs);
@@ -67,6 +68,23 @@ function servingLeader(among: readonly string[] = ids): Promise<{ id: string; ca
 const others = (id: string): readonly string[] => ids.filter((other) => other !== id);
 
 describe('a group of three catalog replicas', () => {
+  it('keeps the currency of its first leader, also on a standby whose snapshot has dropped it', async () => {
+    const leader = await servingLeader();
+    const standBy = catalogs.get('catalog-2') as CatalogApp;
+    const machine = standBy.app.get(StockStateMachine);
+    await until('the standby has the toys', () => machine.ledger.isLoaded || undefined);
+    const digest = machine.digest();
+    machine.restore({ ...machine.ledger.snapshot(), settings: undefined });
+    expect([machine.ledger.settings, machine.digest()]).toEqual([{}, digest]);
+
+    await leader.catalog.debit([sale]);
+    await until('the standby has the currency again', () => machine.ledger.settings.currency);
+    await electionOf(leader.catalog).resign();
+    const next = await servingLeader(others(leader.id));
+
+    expect((await next.catalog.get('/store')).body).toEqual({ currency: 'EUR' });
+  });
+
   it('serves sales and reads at the leader, while a follower responds with 421 and the leader’s id', async () => {
     const leader = await servingLeader();
     const standBy = catalogs.get(others(leader.id)[0] ?? '') as CatalogApp;
@@ -79,6 +97,7 @@ describe('a group of three catalog replicas', () => {
     const rejection = { status: 421, body: { type: 'urn:toystore:problem:not-leader', leader: leader.id } };
     expect(await standBy.get('/products/tux')).toMatchObject(rejection);
     expect(await standBy.get('/products')).toMatchObject(rejection);
+    expect(await standBy.get('/store')).toMatchObject(rejection);
     expect(await standBy.get('/audit')).toMatchObject(rejection);
     expect(await standBy.get('/audit?products=false')).toMatchObject(rejection);
     expect((await leader.catalog.get('/audit?products=false')).body).toMatchObject({ products: [], soldDebits: 1 });

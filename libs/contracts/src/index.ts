@@ -8,6 +8,7 @@ export { readResult, requireSuccess, UpstreamProblemError } from './clients/read
 export {
   type CatalogAuditResult,
   CatalogClient,
+  type CurrencyResult,
   type DebitBatchResult,
   type ListCallOptions,
   type SalesBatchResult,
@@ -190,7 +191,13 @@ export {
   toSpreadsheetName,
   toSpreadsheetText,
 } from './products/spreadsheet-text.js';
-export { StoreAnswer } from './products/store-view.js';
+export {
+  chosenSettingsIn,
+  defaultShopSettings,
+  lastSettingsFile,
+  type ShopSettings,
+} from './products/shop-settings.js';
+export { StoredCurrency, StoreAnswer } from './products/store-view.js';
 export { StockItem, StockList, StockView } from './products/stock-view.js';
 export {
   type FirstImport,

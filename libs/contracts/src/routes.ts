@@ -23,6 +23,7 @@ export const publicRoutes = {
 export const catalogRoutes = {
   products: '/products',
   product: '/products/:name',
+  store: '/store',
   debits: '/debits',
   sessions: '/tills',
   /** @deprecated Use `sessions`. */

@@ -29,6 +29,7 @@ export {
   type MemberSetting,
   oneOf,
   optionalSecret,
+  optional,
   optionalText,
   port,
   text,

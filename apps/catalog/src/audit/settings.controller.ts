@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { catalogRoutes, type SettingsAudit, toyListBytesMax } from '@toystore/contracts';
+import { StoredSettings } from '@toystore/domain/catalog';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { KnownFrontends } from './known-frontends.js';
 
@@ -14,11 +15,13 @@ export class SettingsController {
   constructor(
     @Inject(catalogConfig.KEY) private readonly config: CatalogConfig,
     private readonly frontends: KnownFrontends,
+    private readonly shop: StoredSettings,
   ) {}
 
   @Get()
   async settings(): Promise<SettingsAudit> {
-    const { currency, isRestocking, restockIntervalMs, restockLevel } = this.config;
+    const { currency, isRestocking } = this.shop.effective;
+    const { restockIntervalMs, restockLevel } = this.config;
     return {
       currency,
       isRestocking,

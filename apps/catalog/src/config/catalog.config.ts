@@ -13,6 +13,7 @@ import {
   members,
   type MemberSetting,
   oneOf,
+  optional,
   optionalText,
   loadSettings,
   readConfig,
@@ -52,16 +53,19 @@ export const schema = {
   toysCsvEncoding: optionalText('TOYS_CSV_ENCODING', { lengthMax: 64 }),
   /** The options of `lab toys import` for `TOYS_CSV`, written as on the command line. */
   toysCsvOptions: optionalText('TOYS_CSV_OPTIONS', { lengthMax: 4096 }),
-  /** The store's currency, as on the frontends. An import warns if its list has another currency. */
+  /**
+   * The [currency](docs/store/catalog.md#currency-and-restocking) of all prices. `--currency` overrides it. A catalog
+   * stores it when it begins to lead. If it is not set, the stored currency applies, and `USD` if there is none.
+   *
+   * Amounts have at most two decimals in every currency, and are never rounded for display. With `JPY`, 1500 is shown
+   * as ¥1,500 and 25.99 as ¥25.99. With `KWD`, 1.25 is shown as KWD 1.250, and 1.255 is not a valid price.
+   */
   currency: currencyField(),
   /**
-   * Whether sold-out toys are [restocked](docs/store/catalog.md#currency-and-restocking). `--no-restock` turns it off
-   * for one start.
-   *
-   * With several catalogs, set it on all of them, because the leader restocks. `docker compose` takes it from
-   * `compose.override.yaml`, or else from your shell. Kubernetes takes it from the ConfigMap.
+   * Whether sold-out toys are [restocked](docs/store/catalog.md#currency-and-restocking). `--no-restock` turns it off.
+   * A catalog stores it when it begins to lead. If it is not set, the stored value applies, and `on` if there is none.
    */
-  isRestocking: flag('RESTOCK', { default: true }),
+  isRestocking: optional(flag('RESTOCK')),
   /** How often sold-out toys are restocked. */
   restockIntervalMs: durationMs('RESTOCK_INTERVAL_MS', {
     minMs: 10,

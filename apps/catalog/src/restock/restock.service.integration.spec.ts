@@ -9,13 +9,11 @@ beforeEach(() => void jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate
 afterEach(() => void jest.useRealTimers());
 
 it.each([
-  [{}, 6, ['restock']],
-  [{ RESTOCK_INTERVAL_MS: '20s' }, 3, ['restock']],
-  [{ RESTOCK: 'off' }, 0, []],
-  [{ RESTOCK: 'off', RESTOCK_INTERVAL_MS: '20s' }, 0, []],
+  [{}, 6],
+  [{ RESTOCK_INTERVAL_MS: '20s' }, 3],
 ])(
-  'RestockService runs every RESTOCK_INTERVAL_MS (10 s by default) unless RESTOCK is off: the environment %j gives %i runs a minute',
-  async (env, rounds, jobs) => {
+  'RestockService runs every RESTOCK_INTERVAL_MS (10 s by default): the environment %j gives %i runs a minute',
+  async (env, rounds) => {
     const round = jest.fn(async (_level: number) => ({ kind: 'skipped' }));
     const application = await Test.createTestingModule({
       imports: [ScheduleModule.forRoot()],
@@ -26,7 +24,7 @@ it.each([
       ],
     }).compile();
     await application.init();
-    expect(application.get(SchedulerRegistry).getIntervals()).toEqual(jobs);
+    expect(application.get(SchedulerRegistry).getIntervals()).toEqual(['restock']);
 
     jest.advanceTimersByTime(60_000);
     await application.close();

@@ -16,14 +16,9 @@ export class RestockService implements OnApplicationBootstrap {
     @Inject(catalogConfig.KEY) private readonly config: CatalogConfig,
   ) {}
 
-  /** `@Interval` cannot read the configuration, so its timer is removed or replaced here to match the settings. */
+  /** `@Interval` cannot read the configuration, so its timer is replaced here to match the settings. */
   onApplicationBootstrap(): void {
-    const { isRestocking, restockIntervalMs } = this.config;
-    if (!isRestocking) {
-      this.scheduler.deleteInterval(jobName);
-      this.logger.log('Restocking is off (RESTOCK=off): sold-out toys stay sold out.');
-      return;
-    }
+    const { restockIntervalMs } = this.config;
     if (restockIntervalMs === restockIntervalMsDefault) return;
     this.scheduler.deleteInterval(jobName);
     this.scheduler.addInterval(

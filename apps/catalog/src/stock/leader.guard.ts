@@ -9,7 +9,12 @@ import { notLeader } from './stock-problems.js';
  * The routes that serve stock or renew leases. For these, a quorum must confirm that this catalog is still the leader.
  * Each entry includes the paths below it, so `toys` also covers imports, corrections and deliveries.
  */
-const quorumCheckedRoutes: readonly string[] = [catalogRoutes.products, catalogRoutes.toys, catalogRoutes.subscribers];
+const quorumCheckedRoutes: readonly string[] = [
+  catalogRoutes.products,
+  catalogRoutes.store,
+  catalogRoutes.toys,
+  catalogRoutes.subscribers,
+];
 /**
  * The routes that only need a local leadership check. The log itself rejects the writes of a deposed leader, so the
  * check only makes them fail earlier. The audit is the order leader's probe, and promises no current stock.

@@ -4,14 +4,17 @@ import {
   CatalogEpoch,
   CatalogLeadership,
   CatalogOpening,
+  givenSettingsToken,
   hasStandBysToken,
   initialStockToken,
   LoggedLeases,
   PriceGate,
   StockStateMachine,
+  StoredSettings,
 } from '@toystore/domain/catalog';
 import { LogVersion, logVersionProvider } from '@toystore/domain/upgrade';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
+import { givenSettings } from '../settings/given-settings.js';
 import { ToyListParser } from '../toys/toy-list-parser.js';
 import { ToysFile } from '../toys/toys-file.js';
 import { CatalogMetrics } from './catalog-metrics.js';
@@ -27,6 +30,8 @@ import { StockHealth } from './stock.health.js';
     CatalogLeadership,
     CatalogOpening,
     LoggedLeases,
+    StoredSettings,
+    { provide: givenSettingsToken, inject: [catalogConfig.KEY], useFactory: givenSettings },
     PriceGate,
     logVersionProvider('catalog'),
     StockLifecycle,
@@ -41,10 +46,20 @@ import { StockHealth } from './stock.health.js';
     },
     {
       provide: initialStockToken,
-      inject: [catalogConfig.KEY, ToyListParser],
-      useFactory: (config: CatalogConfig, parser: ToyListParser) => new ToysFile(config, parser),
+      inject: [catalogConfig.KEY, ToyListParser, StoredSettings],
+      useFactory: (config: CatalogConfig, parser: ToyListParser, shop: StoredSettings) =>
+        new ToysFile(config, parser, shop),
     },
   ],
-  exports: [StockStateMachine, CatalogEpoch, CatalogLeadership, LogVersion, PriceGate, CatalogMetrics, ToyListParser],
+  exports: [
+    StockStateMachine,
+    StoredSettings,
+    CatalogEpoch,
+    CatalogLeadership,
+    LogVersion,
+    PriceGate,
+    CatalogMetrics,
+    ToyListParser,
+  ],
 })
 export class StockModule {}

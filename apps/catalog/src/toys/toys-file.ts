@@ -1,17 +1,14 @@
 import { mkdir, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
-import type { InitialStock } from '@toystore/domain/catalog';
+import type { InitialStock, StoredSettings } from '@toystore/domain/catalog';
 import { type FirstImport, firstImportFile, toyListBytesMax, toyListReadingLines } from '@toystore/contracts';
 import { comparedWithStore, optionsInSetting, type ParsedList, type Toy, ToyListError } from '@toystore/toy-list';
 import type { CatalogConfig } from '../config/catalog.config.js';
 import type { ToyListParser } from './toy-list-parser.js';
 import { ToysFileError } from './toys-file-error.js';
 
-type ToysFileSettings = Pick<
-  CatalogConfig,
-  'toysCsvPath' | 'toysCsvEncoding' | 'toysCsvOptions' | 'dataDir' | 'currency'
->;
+type ToysFileSettings = Pick<CatalogConfig, 'toysCsvPath' | 'toysCsvEncoding' | 'toysCsvOptions' | 'dataDir'>;
 
 /** The initial stock in a CSV file. Neither the file nor its options are read after the first start. */
 export class ToysFile implements InitialStock {
@@ -21,6 +18,7 @@ export class ToysFile implements InitialStock {
   constructor(
     private readonly settings: ToysFileSettings,
     private readonly parser: ToyListParser,
+    private readonly shop: Pick<StoredSettings, 'effective'>,
   ) {}
 
   /**
@@ -44,7 +42,7 @@ export class ToysFile implements InitialStock {
       throw error;
     }
     const count = list.toys.length === 1 ? '1 toy' : `${list.toys.length} toys`;
-    const reading = comparedWithStore(list.reading, this.settings.currency);
+    const reading = comparedWithStore(list.reading, this.shop.effective.currency);
     const text = [`Read ${count} from ${path}.`, ...toyListReadingLines(reading)].join('\n');
     this.logger.log(text);
     await this.record({ usable: true, text });

@@ -1,4 +1,4 @@
-import { Inject, Injectable, Logger } from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 import { type ToyImportReport, toyListBytesMax } from '@toystore/contracts';
 import {
   CatalogEpoch,
@@ -6,10 +6,10 @@ import {
   type ImportOutcome,
   ImportToys,
   StockStateMachine,
+  StoredSettings,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
 import { comparedWithStore, type ParsedList, problemLines, withWarnings } from '@toystore/toy-list';
-import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { notLeader, requireEpoch, toRetryableProblem } from '../stock/stock-problems.js';
@@ -38,7 +38,7 @@ export class ToysService {
     private readonly machine: StockStateMachine,
     private readonly epoch: CatalogEpoch,
     private readonly leadership: CatalogLeadership,
-    @Inject(catalogConfig.KEY) private readonly config: CatalogConfig,
+    private readonly settings: StoredSettings,
   ) {}
 
   export(): Promise<string> {
@@ -67,7 +67,7 @@ export class ToysService {
       ...(updated && { updated: updated.length }),
       unchanged,
       unlisted,
-      reading: comparedWithStore(withWarnings(list.reading, list.toys, namesBefore), this.config.currency),
+      reading: comparedWithStore(withWarnings(list.reading, list.toys, namesBefore), this.settings.effective.currency),
     };
   }
 

@@ -35,7 +35,7 @@ function readerOver(...reactions: (StockResult | Error)[]) {
     }),
   };
   return {
-    answer: new CatalogReader(catalog).product('fox'),
+    answer: new CatalogReader({ ...catalog, getCurrency: async () => ({ kind: 'currency' }) }).product('fox'),
     requestCount: () => requestCount,
   };
 }
@@ -63,7 +63,7 @@ describe('CatalogReader', () => {
   it('fails the reads that were queued behind one that timed out, but not later ones', async () => {
     let requestCount = 0;
     const hang = () => (requestCount++, Promise.reject(timedOut));
-    const reader = new CatalogReader({ getProduct: hang, listProducts: hang });
+    const reader = new CatalogReader({ getProduct: hang, listProducts: hang, getCurrency: hang });
 
     const [, queued] = await Promise.all([reader.list(), reader.list()]);
     expect([queued, requestCount]).toMatchObject([{ detail: expect.stringContaining('within 3000 ms') }, 1]);

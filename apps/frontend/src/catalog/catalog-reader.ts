@@ -3,6 +3,7 @@ import {
   CallAbortedError,
   CatalogClient,
   ConnectionFailedError,
+  type CurrencyResult,
   DeadlineExceededError,
   productsMax,
   productsPerPage,
@@ -33,8 +34,8 @@ const timedOut: Unavailable = {
 /**
  * Reads the stock from the catalog on every call. This class does no caching.
  *
- * Each read returns a result or `unavailable` within the deadline (twice the deadline for `list`). A result is never
- * older than the call that requested it.
+ * Each read returns a result or `unavailable` within the deadline (twice the deadline for `list` and `currency`). A
+ * result is never older than the call that requested it.
  */
 @Injectable()
 export class CatalogReader {
@@ -44,8 +45,13 @@ export class CatalogReader {
   private readonly timedOutKeys = new Set<string>();
   /** The list requests, by page number. Concurrent callers that want the same page share a request. */
   private readonly lists = new Map<number | undefined, NextFlight<StockListResult>>();
+  private readonly currencies = new NextFlight(() =>
+    this.read('currency', (deadlineMs) => this.catalog.getCurrency({ deadlineMs })),
+  );
 
-  constructor(@Inject(CatalogClient) private readonly catalog: Pick<CatalogClient, 'getProduct' | 'listProducts'>) {}
+  constructor(
+    @Inject(CatalogClient) private readonly catalog: Pick<CatalogClient, 'getProduct' | 'listProducts' | 'getCurrency'>,
+  ) {}
 
   product(name: string): Promise<StockResult> {
     return this.read(`product ${name}`, (deadlineMs) => this.catalog.getProduct(name, { deadlineMs }));
@@ -74,6 +80,10 @@ export class CatalogReader {
       this.lists.set(page, flights);
     }
     return flights.run();
+  }
+
+  currency(): Promise<CurrencyResult> {
+    return this.currencies.run();
   }
 
   /** @param key identifies what is read, so that a timeout affects only other reads of the same data */

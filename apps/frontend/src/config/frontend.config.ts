@@ -82,15 +82,8 @@ export const schema = {
    */
   shutdownDelayMs: shutdownDelay({ defaultMs: balancedDelayMs }),
   /**
-   * The [currency](docs/store/catalog.md#currency-and-restocking) of all prices. `--currency` overrides it.
-   *
-   * The currency only labels amounts, so changing it converts neither prices nor the costs of past orders. Browsers
-   * show a new currency at the next page load. Give all frontends and catalogs, and the file of `lab --env`, the same
-   * value. `docker compose` takes it from `compose.override.yaml`, or else from your shell. Kubernetes takes it from
-   * the ConfigMap.
-   *
-   * Amounts have at most two decimals in every currency, and are never rounded for display. With `JPY`, 1500 is shown
-   * as ¥1,500 and 25.99 as ¥25.99. With `KWD`, 1.25 is shown as KWD 1.250, and 1.255 is not a valid price.
+   * The [currency](docs/store/catalog.md#currency-and-restocking) that the frontend shows if the catalog has stored
+   * none, or has not responded yet.
    */
   currency: currencyField(),
   /** Whether the frontend serves `/lab`. Turn it off if untrusted clients can reach the public port. */

@@ -113,6 +113,8 @@ const exchanges: Exchange[] = [
   { response: 'GET /orders/{number} 429', url: '/orders/0', isFull: true },
   { response: 'GET /orders/{number} 502', url: '/orders/0', script: { lookups: [useless] } },
   { response: 'GET /orders/{number} 503', url: '/orders/0' },
+  // A frontend remembers the currency, so this exchange comes first.
+  { response: 'GET /store 503', catalogFailure: unreachable },
   { response: 'GET /store 200' },
   { response: 'GET /lab/cluster 200' },
   { response: 'GET /lab/explain/{name} 200', url: '/lab/explain/fox' },

@@ -1,9 +1,8 @@
-import { Inject, type INestApplication, Injectable } from '@nestjs/common';
+import { type INestApplication, Injectable } from '@nestjs/common';
 import { DocumentBuilder, getSchemaPath, type OpenAPIObject, SwaggerModule } from '@nestjs/swagger';
 import { OrderView, ProblemDetails } from '@toystore/contracts';
 import { describeMessages } from '@toystore/contracts/openapi';
 import { staticFile, type StaticFile } from '@toystore/service/pages';
-import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { describeHeaders } from './described-headers.js';
 import { describeServiceRoutes } from './service-routes.js';
 import { describeValidatedProperties } from './validated-properties.js';
@@ -16,8 +15,6 @@ export class ApiDocument {
   private application: INestApplication | undefined;
   private generated: StaticFile | undefined;
 
-  constructor(@Inject(frontendConfig.KEY) private readonly config: FrontendConfig) {}
-
   /** Call this at startup. Swagger needs the application itself, which Nest cannot inject. */
   attach(application: INestApplication): void {
     this.application = application;
@@ -25,17 +22,17 @@ export class ApiDocument {
 
   get file(): StaticFile | undefined {
     if (this.application === undefined) return undefined;
-    this.generated ??= generateDocument(this.application, this.config.currency);
+    this.generated ??= generateDocument(this.application);
     return this.generated;
   }
 }
 
-function generateDocument(application: INestApplication, currency: string): StaticFile {
+function generateDocument(application: INestApplication): StaticFile {
   describeMessages();
   const outline = new DocumentBuilder()
     .setTitle('Toy Store')
     .setDescription(
-      `Query toys, place orders and look up orders. Prices and costs are in ${currency}. Every error is a problem document (RFC 9457).`,
+      'Query toys, place orders and look up orders. Prices and costs are in the currency of `GET /store`. Every error is a problem document (RFC 9457).',
     )
     .setVersion('1')
     // Swagger UI shows the declared tags first, in this order.

@@ -12,10 +12,19 @@ import {
 } from '@toystore/service';
 import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { frontendConfig } from '../config/frontend.config.js';
+import { CurrencyService } from '../store/currency.service.js';
 import { SettingsController } from './settings.controller.js';
 
 /** The providers that the frontend's public and internal Nest applications share. */
-const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, BeforeShutdown, frontendConfig.KEY];
+const shared = [
+  SERVICE_SETTINGS,
+  JsonLogger,
+  HmacAuthenticator,
+  Readiness,
+  BeforeShutdown,
+  frontendConfig.KEY,
+  CurrencyService,
+];
 
 /** Invalidations are the only DELETE routes of the internal port. */
 const isAcceptedInvalidation = (method: string, status: number): boolean => method === 'DELETE' && status === 204;

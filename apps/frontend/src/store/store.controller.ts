@@ -1,22 +1,24 @@
-import { Controller, Get, Header, Inject } from '@nestjs/common';
+import { Controller, Get, Header } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { publicRoutes, StoreAnswer } from '@toystore/contracts';
-import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { ProblemError } from '@toystore/service';
+import { ApiProblems } from '../docs/api-problems.decorator.js';
+import { CurrencyService } from './currency.service.js';
 
-/**
- * Serves the store's currency. It has its own route, because clients of earlier releases reject unknown fields in
- * products and orders.
- */
 @ApiTags('store')
 @Controller(publicRoutes.store)
 export class StoreController {
-  constructor(@Inject(frontendConfig.KEY) private readonly config: FrontendConfig) {}
+  constructor(private readonly currency: CurrencyService) {}
 
   @Get()
   @Header('cache-control', 'no-cache')
   @ApiOperation({ summary: 'The currency of all prices and costs' })
   @ApiOkResponse({ type: StoreAnswer })
-  store(): StoreAnswer {
-    return { data: { currency: this.config.currency } };
+  @ApiProblems('unavailable')
+  async store(): Promise<StoreAnswer> {
+    const currency = await this.currency.current();
+    if (currency !== undefined) return { data: { currency } };
+    const detail = 'The currency is unknown until the catalog responds. Try again shortly.';
+    throw new ProblemError('unavailable', detail, { retryAfterMs: 1000 });
   }
 }

@@ -11,7 +11,7 @@ import { STOREFRONT, StorefrontController } from './storefront.controller.js';
     {
       provide: STOREFRONT,
       inject: [frontendConfig.KEY, StoreTag],
-      useFactory: ({ hasLabPage, currency }: FrontendConfig, tag: StoreTag) =>
+      useFactory: ({ hasLabPage, currency = 'USD' }: FrontendConfig, tag: StoreTag) =>
         readStorefront({ isObserved: hasLabPage, currency, storeTag: tag.value }),
     },
   ],

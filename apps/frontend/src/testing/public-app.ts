@@ -4,6 +4,7 @@ import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderDirectory, type MemberReport } from '@quorumkit/leader';
 import {
   CatalogClient,
+  type CurrencyResult,
   type ListCallOptions,
   productsPerPage,
   type StockItem,
@@ -31,6 +32,7 @@ export class MemoryCatalog {
   /** If set, every request fails with this error. */
   failure: Error | undefined;
   requestCount = 0;
+  currency: string | undefined;
 
   set(name: string, stock: Omit<StockItem, 'name'>): this {
     this.products.set(name, stock);
@@ -46,6 +48,11 @@ export class MemoryCatalog {
     if (stock) return { kind: 'stock', stock: { name, ...stock, epoch, sequence } };
     const similar = [...this.products.keys()].find((other) => other.toLowerCase() === name.toLowerCase());
     return { kind: 'absent', epoch, sequence, similar };
+  }
+
+  async getCurrency(): Promise<CurrencyResult> {
+    if (this.failure) throw this.failure;
+    return { kind: 'currency', currency: this.currency };
   }
 
   async listProducts({ page }: ListCallOptions = {}): Promise<StockListResult> {

@@ -311,7 +311,7 @@ if (!isPossible)
     const place = (text: string) => text.replaceAll('/etc/toystore', machine);
     // The test runs only one of the three machines. Remove the others from the member lists, so that it has a quorum.
     const alone = (text: string) => text.replace(/,[\w-]+=http:\/\/10\.0\.0\.[23]:\d+;1/g, '');
-    const asShop = (text: string) => text.replace('CURRENCY=USD', 'CURRENCY=EUR').replace('RESTOCK=on', 'RESTOCK=off');
+    const asShop = (text: string) => text.replaceAll(/^# (?=CURRENCY=|RESTOCK=)/gm, '');
     await mkdir(machine);
     for (const name of ['store.env', 'catalog.env', 'machine.env', 'compose.yaml'])
       await writeFile(join(machine, name), asShop(place(alone(manual.file(`/etc/toystore/${name}`)))));

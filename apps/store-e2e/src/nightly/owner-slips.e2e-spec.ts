@@ -57,11 +57,10 @@ describe('an owner who restores a store on one machine', () => {
     expect(await lab('status', '--check')).toMatchObject({ code: 1 });
   }, 120_000);
 
-  it('keeps the currency, and is warned of restocking, after the import', async () => {
+  it('keeps the currency and the stock after the import', async () => {
     expect(await lab('import', backup, '--replace')).toEqual({ code: 0, text: expect.stringContaining('replaced-') });
-    expect((await cancelledStart()).text).toMatch(/^RESTOCKING WAS OFF/);
 
-    store = await startLab(dataDir, ['--no-restock']);
+    store = await startLab(dataDir, [], { env: { RESTOCK_INTERVAL_MS: '10' } });
 
     expect(store.output).toMatch(/^Starting/);
     expect(await (await fetch(`${store.url}/store`)).json()).toMatchObject({ data: { currency: 'EUR' } });

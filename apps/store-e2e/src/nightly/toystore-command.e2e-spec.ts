@@ -107,8 +107,8 @@ if (!isPossible)
     await shell('docker stop -t 30 frontend order catalog');
     await shell(`${command} ${service} toystore export - --offline --data-dir /data > shop.toystore`);
     const importWith = (own: string) => `${command} -i ${service} ${own} toystore ${restore} --json < shop.toystore`;
-    expect(await outcome(importWith('-e RESTOCK=on'))).toContain("Set RESTOCK=off in the container's settings");
-    expect(await outcome(importWith('-e CURRENCY=USD'))).toContain("Set CURRENCY=EUR in the container's settings");
+    expect(await outcome(importWith('-e RESTOCK=on'))).toContain('Remove RESTOCK from');
+    expect(await outcome(importWith('-e CURRENCY=USD'))).toContain('Remove CURRENCY from');
     expect(JSON.parse(await shell(importWith('')))).toMatchObject({ currency: 'EUR', isRestocking: false });
   }, 900_000);
 

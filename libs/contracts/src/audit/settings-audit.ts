@@ -13,8 +13,8 @@ export class KnownFrontend {
 
 /** The response to `GET /audit/settings`: the settings of a catalog or a frontend that must be equal on all machines. */
 export class SettingsAudit {
-  @TextProperty({ lengthMax: 3 })
-  currency!: string;
+  @TextProperty({ lengthMax: 3, optional: true, description: 'absent on a frontend that cannot know it' })
+  currency?: string;
 
   @FlagProperty({ optional: true, description: 'on a catalog' })
   isRestocking?: boolean;

@@ -1,5 +1,6 @@
 import { CatalogAudit } from '../audit/catalog-audit.js';
 import { type DebitBatch, type DebitResult, DebitResults } from '../debits/debit.js';
+import { StoredCurrency } from '../products/store-view.js';
 import { StockList, StockView } from '../products/stock-view.js';
 import { type ToyCorrection, ToyCorrectionReport } from '../products/toy-correction.js';
 import { ToyImportReport } from '../products/toy-list.js';
@@ -37,6 +38,8 @@ export interface ListCallOptions extends CallOptions {
 }
 
 export type StockListResult = { readonly kind: 'stock_list'; readonly list: StockList } | Unavailable;
+
+export type CurrencyResult = ({ readonly kind: 'currency' } & StoredCurrency) | Unavailable;
 
 export type DebitBatchResult =
   | {
@@ -165,6 +168,14 @@ export class CatalogClient {
     const path = page === undefined ? catalogRoutes.products : productsPagePath(page);
     const { response, target } = await this.sender.get(path, options);
     if (response.status === 200) return { kind: 'stock_list', list: readMessage(StockList, response, target) };
+    return unavailableOrThrow(readProblem(response), target);
+  }
+
+  async getCurrency(options: CallOptions = {}): Promise<CurrencyResult> {
+    const { response, target } = await this.sender.get(catalogRoutes.store, options);
+    if (response.status === 200) return { kind: 'currency', ...readMessage(StoredCurrency, response, target) };
+    // A catalog of 0.10.0 has no such route, and stores no currency.
+    if (response.status === 404) return { kind: 'currency' };
     return unavailableOrThrow(readProblem(response), target);
   }
 

@@ -69,11 +69,10 @@ export class StoreClient {
     );
   }
 
-  /** The ISO 4217 code of all prices and costs. An earlier release has no such route, and its prices are in USD. */
+  /** The ISO 4217 code of all prices and costs. Rejects while the frontend cannot know it. */
   async currency(options: CallOptions = {}): Promise<string> {
     const { response, target } = await this.sender.get(publicRoutes.store, options);
     if (response.status === 200) return readMessage(StoreAnswer, response, target).data.currency;
-    if (response.status === 404) return 'USD';
     throw unexpected(readProblem(response), target);
   }
 

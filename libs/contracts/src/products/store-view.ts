@@ -11,3 +11,9 @@ export class StoreAnswer {
   @MessageProperty(StoreView)
   data!: StoreView;
 }
+
+/** The response to the catalog's internal `GET /store`. */
+export class StoredCurrency {
+  @TextProperty({ lengthMin: 3, lengthMax: 3, optional: true, description: 'absent if the catalog has stored none' })
+  currency?: string;
+}

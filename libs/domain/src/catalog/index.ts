@@ -6,6 +6,7 @@ export { CatalogLeadership, hasStandBysToken } from './opening/catalog-leadershi
 export { CatalogOpening } from './opening/catalog-opening.js';
 export { type InitialStock, InitialStockError, initialStockToken } from './opening/initial-stock.js';
 export { LoggedLeases } from './opening/logged-leases.js';
+export { type GivenSettings, givenSettingsToken, StoredSettings } from './opening/stored-settings.js';
 export { PriceGate } from './prices/price-gate.js';
 export { ReadStock } from './products/read-stock.js';
 export { Restock } from './restock/restock.js';

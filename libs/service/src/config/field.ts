@@ -47,8 +47,12 @@ export function text(
 }
 
 export function optionalText(variable: string, options: { lengthMax?: number } = {}): Field<string | undefined> {
-  const { wanted, read } = text(variable, options);
-  return { variable, wanted, secret: false, read, missing: { kind: 'default', value: undefined } };
+  return optional(text(variable, options));
+}
+
+/** Makes a setting `undefined` if its variable is not set. */
+export function optional<T>(required: Field<T>): Field<T | undefined> {
+  return { ...required, missing: { kind: 'default', value: undefined } };
 }
 
 /** Declares an optional secret of at least `lengthMin` (default 32) characters. Error messages never show its value. */

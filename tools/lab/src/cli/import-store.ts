@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { isStream } from '../moving/file-target.js';
+import { readImport } from '../moving/read-import.js';
+import { recordedSettings } from '../moving/recorded-settings.js';
 import { replaceStore } from '../moving/replace-store.js';
 import { readStaged } from '../moving/staged-file.js';
-import { findExport, readStoreFile } from '../moving/store-file.js';
-import { StoreState } from '../moving/store-state.js';
 import { catalogsIn } from '../store/catalog-count.js';
 import { startStore } from '../store/start-store.js';
 import type { ImportReport, ImportStore } from './moving-commands.js';
@@ -18,9 +18,8 @@ interface LocalImport {
 
 /** Performs a dry run: loads and verifies the file in memory, so that it needs no writable folder. */
 async function tryImport(file: string, dataDir: string): Promise<ImportReport> {
-  const store = await readStoreFile(file);
-  const { orders, products } = StoreState.verified(file, store).figures;
-  return { dataDir, orders, products, ...store.settings };
+  const { orders, products, settings } = await readImport(file, {});
+  return { dataDir, orders, products, ...settings };
 }
 
 export const importStore: ImportStore = async ({ dataDir, environmentFile, engine, dryRun, replace, ...options }) => {
@@ -65,8 +64,8 @@ async function importInto(
     port: 'free',
     dataDir,
     importFrom: file,
-    // Disable restocking during verification, because the imported store may be meant to run without it.
-    env: { ...storeSettings(process.env, typedPath), RESTOCK: 'off', ...engine },
+    // Nothing is restocked during the verification. RESTOCK=off would do that too, but the catalog would store it.
+    env: { ...storeSettings(process.env, typedPath), RESTOCK_INTERVAL_MS: '24h', ...engine },
     ...(catalogs !== undefined && { catalogs }),
   });
   try {
@@ -75,7 +74,7 @@ async function importInto(
       dataDir,
       orders,
       products: products.filter(({ removed }) => !removed).length,
-      ...(await findExport(file))?.settings,
+      ...(await recordedSettings(dataDir)),
     };
   } finally {
     await store.stop();

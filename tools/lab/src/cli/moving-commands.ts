@@ -27,7 +27,6 @@ interface ImportOptions extends ClientOptions {
   readonly catalogs?: number;
 }
 
-/** The new store must be configured with the exported store's settings. Only the lab keeps the currency by itself. */
 export interface ImportReport extends ExportedSettings {
   readonly dataDir: string;
   readonly orders: number;
@@ -166,13 +165,13 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
         ...(engine && { engine }),
         ...(catalogs !== undefined && { catalogs }),
       });
-      print(options, report, ({ orders, products, currency = 'USD', isRestocking, isOnServer }) => {
+      print(options, report, ({ orders, products, isOnServer }) => {
         const imported = contents(orders, products);
         if (dryRun)
           return `${file === standardStream ? 'The export' : file} is valid: it has ${imported}, and every invariant holds. Nothing was written.`;
         const result =
           env === undefined
-            ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${currency === 'USD' ? '' : ` --currency ${currency}`}${isRestocking === false ? ' --no-restock' : ''}${engine ? engineHint(engine) : ''}`
+            ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${engine ? engineHint(engine) : ''}`
             : isOnServer
               ? `The server in ${settingsName(env)} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
               : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
@@ -220,7 +219,7 @@ function replacedLines(
 
 const catalogDefaults: Readonly<Record<string, number>> = { RESTOCK_LEVEL: 100, RESTOCK_INTERVAL_MS: 10_000 };
 
-/** Describes the restocking settings that the start command has no option for, or that the file lacks. */
+/** Describes the restocking settings that the catalog does not store, or that the file lacks. */
 function restockLines({ isRestocking, restockLevel, restockIntervalMs }: ExportedSettings): readonly string[] {
   if (isRestocking === false) return [];
   const settings = Object.entries({ RESTOCK_LEVEL: restockLevel, RESTOCK_INTERVAL_MS: restockIntervalMs })
@@ -232,7 +231,7 @@ function restockLines({ isRestocking, restockLevel, restockIntervalMs }: Exporte
     ...(isRestocking
       ? []
       : [
-          'The file does not record whether restocking was off. If it was, set RESTOCK=off before the first start, or sold-out toys are refilled.',
+          'The file has no RESTOCK setting, so sold-out toys are refilled. If the old store ran with RESTOCK=off, set that for the first start.',
         ]),
     ...(settings ? [`The exported store had ${settings}. Give the new store the same settings.`] : []),
   ];

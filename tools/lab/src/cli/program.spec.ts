@@ -179,16 +179,10 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect(out.join()).toMatch(/has 3 orders.*--data-dir \/b --engine etcd:\/\/127.0.0.1:1/);
   });
 
-  it('includes --currency in the start command that it prints after restoring a toy store from an export file', async () => {
-    const { out } = await run(['import', '/a', '--data-dir', '/b'], { currency: 'EUR' });
-
-    expect(out.join()).toContain('--data-dir /b --currency EUR');
-  });
-
   it.each([
-    [{ isRestocking: false }, / --no-restock\nThe next order/],
+    [{ isRestocking: false, currency: 'EUR' }, /--data-dir \S+\nThe next order/],
     [{ isRestocking: true, restockLevel: 5, restockIntervalMs: 10_000 }, /had RESTOCK_LEVEL=5\. /],
-    [{}, /does not record whether restocking was off/],
+    [{}, /has no RESTOCK setting/],
   ])('passes on the restocking settings %j after an import', async (settings, expected) => {
     expect((await run(['import', '/a'], settings)).out.join()).toMatch(expected);
   });

@@ -93,10 +93,10 @@ export function labProgram(ports: ProgramPorts): Command {
     .addOption(
       new Option(
         '--currency <code>',
-        'the ISO 4217 code of all prices, such as EUR (default: the recorded one, or USD)',
+        'the ISO 4217 code of all prices, such as EUR (default: the stored one, or USD)',
       ).env('CURRENCY'),
     )
-    .option('--no-restock', 'leave sold-out toys sold out, as RESTOCK=off does')
+    .option('--no-restock', 'leave sold-out toys sold out, until a start with RESTOCK=on')
     .option('--faults', 'enable fault injection, which the cut, heal and fault commands need')
     .action(({ faults = false, engine, currency, restock, ...options }: UpOptions) =>
       ports.up({

@@ -13,8 +13,7 @@ import { storeSettings } from './store-settings.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { LabError, messageOf } from '../lab-error.js';
-import { announceStart, recordedCurrency, recordStart } from '../store/reopening.js';
-import { settledWithin } from '../supervision/managed-process.js';
+import { recordStart } from '../store/record-start.js';
 import { watchFirstImport } from '../toys/first-import.js';
 import { stopOnHangUp } from './stop-on-hang-up.js';
 import { surviveErrors } from './survive-errors.js';
@@ -43,10 +42,8 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
   const env = {
     ...storeSettings(process.env, typedPath),
     ...(options.engine !== undefined && { ENGINE: options.engine }),
-    ...(await recordedCurrency(dataDir, process.env)),
     ...shopSettings(options),
   };
-  const start = { dataDir, env: { ...process.env, ...env }, log };
   const toys = (env as Record<string, string | undefined>)['TOYS_CSV'];
   if (toys !== undefined && existsSync(join(dataDir, 'catalog', 'catalog.csv')))
     log(
@@ -59,7 +56,6 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
   const firstImport = watchFirstImport(dataDir);
   let starting: LocalStore | undefined;
   let ready = false;
-  let isCancelled = false;
   const interrupts = new Interrupts({
     onFirst: (signal) => {
       log(`${signal}: stopping the store. A second signal stops it immediately.`);
@@ -87,14 +83,9 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
         log(
           `${name} is missing, and the store opens without it. ${why}\nTo start it again: npm run lab -- start ${name}`,
         ),
-      beforeSpawn: async (store) => {
-        starting = store;
-        if (interrupts.signal.aborted) return store.stop();
-        const waitMs = await announceStart(start, 'press Ctrl-C or run: npm run lab -- down');
-        await settledWithin(store.stopped, waitMs);
-        isCancelled = store.isStopping;
-      },
       onStarting: (store) => {
+        starting = store;
+        if (interrupts.signal.aborted) void store.stop();
         log(
           `Starting ${several(store, 'catalog')}, three order replicas and ${several(store, 'frontend')} in ${dataDir} …`,
         );
@@ -114,14 +105,14 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
       },
     });
     ready = true;
-    if (!store.isStopping) recordStart(start);
+    if (!store.isStopping) await recordStart({ dataDir, env: { ...process.env, ...env }, log });
     const report = firstImport();
     if (report !== undefined) options.log(report.text);
     log(welcome(store));
     await store.stopped;
     log('Everything has stopped.');
   } catch (error) {
-    if (!interrupts.signal.aborted && !isCancelled) {
+    if (!interrupts.signal.aborted) {
       const report = firstImport();
       throw report?.usable === false ? new LabError('start-failed', report.text, { cause: error }) : error;
     }

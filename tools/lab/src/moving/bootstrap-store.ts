@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { lastSettingsFile } from '@toystore/contracts';
 import { counted } from '../counted.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { logServer } from '../store/log-server.js';
@@ -72,6 +73,8 @@ export async function bootstrapStore(file: StoreFile, store: NewStore): Promise<
   const mark = join(dataDir, importMarkerFileName);
   writeFileSync(mark, 'This is not a whole store yet.\n');
   try {
+    // A record that an earlier store has left would fill the gaps in the settings of this one.
+    rmSync(join(dataDir, lastSettingsFile), { force: true });
     await bootstrapGroups(file, store);
     clearRetirement(dataDir);
   } catch (cause) {

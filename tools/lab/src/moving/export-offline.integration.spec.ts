@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { foundGroup } from '@quorumkit/leader';
 import { FileLogStore, OfflineGroup } from '@quorumkit/leader/internal';
 import { type StockCommand, type StockResult, StockStateMachine } from '@toystore/domain/catalog';
@@ -12,7 +12,9 @@ import { judgeStore } from '../verification/verify-report.js';
 import { readOrders } from '../cli/order-files.js';
 import { exportOffline } from './export-offline.js';
 import { importMachine } from './import-machine.js';
+import { readImport } from './read-import.js';
 import { readStoreFile } from './store-file.js';
+import { StoreState } from './store-state.js';
 
 const empty = { term: 1, snapshot: undefined, parts: new Map(), entries: [] };
 const toys = ['tux', 'fox', 'kite'] as const;
@@ -396,16 +398,37 @@ describe('an offline export', () => {
     expect(await readStoreFile(previous as string)).toMatchObject({ orders: 2 });
   });
 
-  it("is imported on a machine only with restocking still off, and never into a member's folder", async () => {
+  it("is imported on a machine only without RESTOCK=on if restocking was off, and never into a member's folder", async () => {
     const source = await folderWith(storeWithOrders(1));
     const [file, dataDir, settings] = [join(source, 'backup'), temporaryFolder(), { RESTOCK: 'off' }];
     await exportOffline({ file, dataDir: source, settings });
 
-    await expect(importMachine(file, { dataDir, settings: {} })).rejects.toThrow('Set RESTOCK=off');
-    expect(await importMachine(file, { dataDir, settings })).toMatchObject({ isRestocking: false });
+    await expect(importMachine(file, { dataDir, settings: { RESTOCK: 'on' } })).rejects.toThrow('Remove RESTOCK');
+    expect(await importMachine(file, { dataDir, settings: {} })).toMatchObject({ isRestocking: false });
     await expect(importMachine(file, { dataDir: join(dataDir, 'order'), settings })).rejects.toThrow(
       'There is a store',
     );
+  });
+
+  it('gives every machine the same catalog, whatever their clocks and settings, if its header fills a gap', async () => {
+    const source = await folderWith(storeWithOrders(1));
+    const file = join(source, 'backup');
+    await exportOffline({ file, dataDir: source, settings: { CURRENCY: 'EUR', RESTOCK: 'off' } });
+
+    const first = await readImport(file, {});
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_600_000);
+    const second = await readImport(file, { CURRENCY: 'EUR' }).finally(() => clock.mockRestore());
+
+    expect(StoreState.ofExports(first.states).settings).toEqual({ currency: 'EUR', isRestocking: false });
+    expect(second.states).toEqual(first.states);
+  });
+
+  it('stores no default that its header lists', async () => {
+    const source = await folderWith(storeWithOrders(1));
+    const file = join(source, 'backup');
+    await exportOffline({ file, dataDir: source, settings: { CURRENCY: 'USD', RESTOCK: 'on' } });
+
+    expect((await readImport(file, {})).states).toEqual((await readStoreFile(file)).states);
   });
 
   it('replaces the members of a machine only when they are stopped, and keeps their folders', async () => {
@@ -425,13 +448,13 @@ describe('an offline export', () => {
     expect((await readOrders(file)).map(({ number }) => number)).toEqual([0, 1]);
   });
 
-  it('is imported on a machine only with its currency, and never over existing members', async () => {
+  it('is imported on a machine only without another currency, and never over existing members', async () => {
     const source = await folderWith(storeWithOrders(2));
     const [file, dataDir] = [join(source, 'euro.toystore'), join(temporaryFolder(), 'toystore')];
     await exportOffline({ file, dataDir: source, settings: { CURRENCY: 'EUR' } });
     const settings = { CURRENCY: 'EUR' };
 
-    await expect(importMachine(file, { dataDir, settings: {} })).rejects.toThrow('Set CURRENCY=EUR');
+    await expect(importMachine(file, { dataDir, settings: { CURRENCY: 'USD' } })).rejects.toThrow('Remove CURRENCY');
     expect(await importMachine(file, { dataDir, settings })).toMatchObject({ orders: 2, products: 2 });
     const identity = readFileSync(join(dataDir, 'order', 'orders.identity'), 'utf8');
     await expect(importMachine(file, { dataDir, settings })).rejects.toMatchObject({ code: 'store-exists' });

@@ -60,7 +60,11 @@ export async function exportOffline(options: {
     );
   const store = StoreState.reconciled(load);
   const problems = [...(await missingOrders(members, store)), ...catalogProblems(members, store)];
-  const settings = { ...(await recordedSettings(options.dataDir)), ...settingsIn(options.settings ?? {}) };
+  const settings = {
+    ...(await recordedSettings(options.dataDir)),
+    ...settingsIn(options.settings ?? {}),
+    ...store.settings,
+  };
   const isIncomplete = problems.length > 0;
   const report = await saveExport(store, { file: options.file, settings, isIncomplete });
   return {

@@ -52,7 +52,10 @@ export async function exportRunningStore(store: RunningStore, file: string): Pro
   // Imported lazily, because the business rules take half a second to load.
   const { StoreState } = await import('./store-state.js');
   const reconciled = StoreState.reconciled(() => StoreState.ofExports(states));
-  const saved = await saveExport(reconciled, { file, settings: await settingsOf(members.catalog) });
+  const saved = await saveExport(reconciled, {
+    file,
+    settings: { ...(await settingsOf(members.catalog)), ...reconciled.settings },
+  });
   const unread = services.flatMap(({ name, kind, term }) => (kind !== 'frontend' && term === null ? name : []));
   return { ...saved, ...reconciled.reconciliation, ...(unread.length > 0 && { unread }) };
 }

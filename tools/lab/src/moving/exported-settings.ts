@@ -1,9 +1,7 @@
+import type { ShopSettings } from '@toystore/contracts';
+
 /** The shop settings that an export records. A setting is absent if it was unknown, or the release did not record it. */
-export interface ExportedSettings {
-  /** `CURRENCY` */
-  readonly currency?: string;
-  /** `RESTOCK` */
-  readonly isRestocking?: boolean;
+export interface ExportedSettings extends ShopSettings {
   /** `RESTOCK_LEVEL` */
   readonly restockLevel?: number;
   /** `RESTOCK_INTERVAL_MS` */

@@ -9,10 +9,9 @@ import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
 import { lastOrderIn } from './csv-copies.js';
-import { settingsIn } from './recorded-settings.js';
+import { readImport } from './read-import.js';
 import { archiveMembers, folderNames, requireSilentReplicas, requireStoppedMembers } from './replaced-members.js';
-import { type MovedGroup, movedGroups, readStoreFile, type StoreFile } from './store-file.js';
-import { StoreState } from './store-state.js';
+import { type MovedGroup, movedGroups, type StoreFile } from './store-file.js';
 
 interface MachineImport {
   readonly dataDir: string;
@@ -29,21 +28,9 @@ export async function importMachine(
   file: string,
   { dataDir, settings, replace = false }: MachineImport,
 ): Promise<ImportReport> {
-  const store = await readStoreFile(file);
-  const { currency, isRestocking } = store.settings;
+  const store = await readImport(file, settings);
   try {
     const config = readConfig({ ...engineFields, currency: currencyField() }, settings);
-    if (currency !== undefined && currency !== config.currency)
-      throw new LabError(
-        'invalid-command',
-        `The prices in ${file} are in ${currency}, but the new store would show them as ${config.currency}. Nothing was changed. Set CURRENCY=${currency} in the file that --env names, on every machine.`,
-      );
-    if (isRestocking === false && settingsIn(settings).isRestocking !== false)
-      throw new LabError(
-        'invalid-command',
-        `The store in ${file} had restocking off, but the new store would refill its sold-out toys. Nothing was changed. Set RESTOCK=off in the file that --env names, on every machine. You can change it after the import.`,
-      );
-    const { products } = StoreState.verified(file, store).figures;
     await mkdir(dataDir, { recursive: true });
     if (replace) await requireStoppedMembers(dataDir);
     const advice = 'Check --data-dir. To replace the folders order and catalog, stop the services and add --replace.';
@@ -58,7 +45,7 @@ export async function importMachine(
     return {
       dataDir,
       orders: store.orders,
-      products,
+      products: store.products,
       ...store.settings,
       ...(folder && { replaced: { folder, orders: (await lastOrderIn(join(folder, 'order', 'orders.csv'))) + 1 } }),
       ...(engine && { isOnServer: true }),

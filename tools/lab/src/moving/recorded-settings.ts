@@ -1,13 +1,13 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { lastSettingsFile } from '@toystore/contracts';
 import { currencyField, durationMs, type Environment, flag, integer } from '@toystore/service';
 import { type ExportedSettings, validSettings } from './exported-settings.js';
 
-export const settingsFileName = 'last-settings.json';
 const fields = {
   currency: currencyField(),
-  isRestocking: flag('RESTOCK', { default: true }),
+  isRestocking: flag('RESTOCK'),
   restockLevel: integer('RESTOCK_LEVEL', { min: 1, max: Number.MAX_SAFE_INTEGER }),
   restockIntervalMs: durationMs('RESTOCK_INTERVAL_MS', { minMs: 1, maxMs: Number.MAX_SAFE_INTEGER }),
 };
@@ -22,9 +22,9 @@ export function settingsIn(env: Environment): ExportedSettings {
   return validSettings(Object.fromEntries(entries));
 }
 
-/** Records the shop settings for the next start and for `export --offline`, because the logs do not contain them. */
+/** Records the shop settings for `export --offline`, which may find no intact catalog, and for a rollback. */
 export function recordSettings(dataDir: string, settings: ExportedSettings): void {
-  const path = join(dataDir, settingsFileName);
+  const path = join(dataDir, lastSettingsFile);
   // A crash or a full disk must leave the previous record intact.
   writeFileSync(`${path}.new`, `${JSON.stringify(settings)}\n`, { flush: true });
   renameSync(`${path}.new`, path);
@@ -32,7 +32,7 @@ export function recordSettings(dataDir: string, settings: ExportedSettings): voi
 
 export async function recordedSettings(dataDir: string): Promise<ExportedSettings> {
   try {
-    return validSettings(JSON.parse(await readFile(join(dataDir, settingsFileName), 'utf8')) as object);
+    return validSettings(JSON.parse(await readFile(join(dataDir, lastSettingsFile), 'utf8')) as object);
   } catch {
     // A missing or damaged record must not prevent a recovery or a start, which report the settings as unknown.
     return {};

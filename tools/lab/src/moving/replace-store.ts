@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { lastSettingsFile } from '@toystore/contracts';
 import { nodeFileOps } from '@quorumkit/leader/internal';
 import { retirementFileName } from '@toystore/service';
 import type { ImportReport } from '../cli/moving-commands.js';
@@ -12,12 +13,11 @@ import { hasLeftover } from '../supervision/pid-file.js';
 import { processStart } from '../supervision/process-start.js';
 import { importMarkerFileName } from './bootstrap-store.js';
 import { lastOrderIn } from './csv-copies.js';
-import { settingsFileName } from './recorded-settings.js';
 import { archivePath, runningMemberIn } from './replaced-members.js';
 import { markRetired } from './retirement.js';
 
 const processFolder = /^(order|catalog|frontend)(-\d+)?$/;
-const storeFiles: readonly string[] = ['store-name', settingsFileName, retirementFileName];
+const storeFiles: readonly string[] = ['store-name', lastSettingsFile, retirementFileName];
 
 /**
  * Replaces the stopped store in the lab's data folder, and moves the old one into a subfolder. The old store is not

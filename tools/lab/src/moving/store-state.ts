@@ -1,5 +1,6 @@
 import type { StateMachine } from '@quorumkit/leader';
 import { OfflineGroup } from '@quorumkit/leader/internal';
+import type { ShopSettings } from '@toystore/contracts';
 import { type StockCommand, StockStateMachine } from '@toystore/domain/catalog';
 import { type OrderCommand, OrderStateMachine, type PlacedOrder } from '@toystore/domain/order';
 import { reconcile, type Reconciliation } from '@toystore/domain/recovery';
@@ -15,6 +16,8 @@ type GroupSource = <C>(machine: StateMachine<C>) => OfflineGroup<C>;
 export interface ReconciledStore extends StoreFile {
   /** The number of toys for sale. */
   readonly products: number;
+  /** The settings that the catalog has stored. */
+  readonly settings: ShopSettings;
   readonly reconciliation: Reconciliation;
   /** Whether each of the two states had sales that the other lacked. */
   readonly hasDiverged: boolean;
@@ -74,6 +77,17 @@ export class StoreState {
     return { orders: orderCount, hash, products: this.stock.ledger.list().length };
   }
 
+  get settings(): ShopSettings {
+    return this.stock.ledger.settings;
+  }
+
+  /** Stores those of `settings` that the catalog lacks, and returns its new state, or undefined if it lacks none. */
+  catalogWith(settings: ShopSettings): Uint8Array | undefined {
+    if (Object.keys(settings).every((name) => name in this.settings)) return undefined;
+    this.catalogGroup.apply({ kind: 'version', settings: { ...settings, ...this.settings } });
+    return this.catalogGroup.export();
+  }
+
   /**
    * Makes the two states consistent, which may have been read at different sales, and returns them for an export.
    *
@@ -92,7 +106,7 @@ export class StoreState {
     if (violation !== undefined) throw new Error(violation);
     // The catalog rejects an order leader whose term is below the highest that it has seen.
     const states = { orders: orderGroup.export(stock.term), catalog: catalogGroup.export() };
-    return { ...this.figures, states, reconciliation, hasDiverged };
+    return { ...this.figures, states, settings: this.settings, reconciliation, hasDiverged };
   }
 
   /** In one history, the state with more sales has sold at least as many units of each toy. */

@@ -4,7 +4,7 @@ import { loadLabSettings } from '../cli/settings-files.js';
 import { LabError } from '../lab-error.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import { ServicePeers } from '../observation/service-peers.js';
-import { announceStart, recordedCurrency, recordStart } from '../store/reopening.js';
+import { recordStart } from '../store/record-start.js';
 import { Housekeeping } from '../supervision/housekeeping.js';
 import { isPortFree } from '../topology/free-ports.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
@@ -32,8 +32,6 @@ export async function serve(target: string, context: ServeContext, inspect?: Ins
   }
 
   for (const notice of loadLabSettings()) log(notice);
-  const dataDir = servedDataDir(checkout);
-  Object.assign(process.env, await recordedCurrency(dataDir, process.env));
   const store = servedStore(checkout, process.env);
   const names = storeKinds.flatMap((kind) => store.filter((spec) => spec.kind === kind)).map(({ name }) => name);
   requireName(target, 'service or process', [...otherApps, ...storeKinds, ...names]);
@@ -42,12 +40,6 @@ export async function serve(target: string, context: ServeContext, inspect?: Ins
     .filter(({ kind, name }) => kind === target || name === target)
     .map((spec) => ({ ...spec, nodeFlags: inspectFlags(inspect, spec.name, names) }));
   for (const spec of served) await requireFreePorts(spec);
-  // Each service has its own task. Only the catalog's task waits, because nothing is sold or refilled without it.
-  if (served.some(({ kind }) => kind === 'catalog')) {
-    const waitMs = await announceStart({ dataDir, env: process.env, log }, 'press Ctrl-C.');
-    const deadline = performance.now() + waitMs;
-    if (!(await pollUntil(() => performance.now() >= deadline, context.signal))) return;
-  }
   await serveTogether(served, store, context);
 }
 
@@ -75,7 +67,7 @@ async function serveTogether(
       if (pid !== undefined)
         housekeeping.run(`Lab commands cannot find ${spec.name}`, () => file.recordRun(spec.name, pid));
       if (spec.kind === 'catalog' && (await untilOpen([spec], ended)))
-        recordStart({ dataDir, env: process.env, log: context.log });
+        await recordStart({ dataDir, env: process.env, log: context.log });
       if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
         context.log(`The toy store is open: ${spec.url}`);
     }),

@@ -1,5 +1,5 @@
 import { flag, loadClusterSecret } from '@toystore/service';
-import { labPagePath } from '@toystore/contracts';
+import { chosenSettingsIn, labPagePath } from '@toystore/contracts';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,7 +13,8 @@ import { claimLabFile, discardLabFile, isCopied, readLabFile, type LabFile } fro
 import { asFileError } from '../file-error.js';
 import { LabError } from '../lab-error.js';
 import { finishImport, bootstrapStore, requireNewStore, requireStartable } from '../moving/bootstrap-store.js';
-import { readStoreFile } from '../moving/store-file.js';
+import { readImport } from '../moving/read-import.js';
+import { settingsIn } from '../moving/recorded-settings.js';
 import { FaultNetwork } from '../network/fault-network.js';
 import { watchLostFiles } from '../observation/lost-files.js';
 import { probeReadiness } from '../observation/observe-service.js';
@@ -85,8 +86,6 @@ export interface StartStoreOptions {
    * Otherwise every process must be ready.
    */
   readonly onMissing?: (missing: MissingProcess) => void;
-  /** Awaited when the store accepts commands, before any process is spawned. A rejection cancels the start. */
-  readonly beforeSpawn?: (store: LocalStore) => Promise<void>;
   /** Called once, after the processes have been spawned and before they are ready. */
   readonly onStarting?: (store: LocalStore) => void;
 }
@@ -120,9 +119,9 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const hosts = storeHosts(options.env ?? {});
   if (faults) requireReachableByLinks(hosts);
   const dataDir = resolve(options.dataDir);
-  const imported = options.importFrom === undefined ? undefined : await readStoreFile(options.importFrom);
-  mkdirSync(dataDir, { recursive: true });
   const settings = { ...process.env, ...options.env };
+  const imported = options.importFrom === undefined ? undefined : await readImport(options.importFrom, settings);
+  mkdirSync(dataDir, { recursive: true });
   if (imported === undefined) requireStartable(dataDir);
   else requireNewStore(dataDir, settings['STORE_NAME']);
   const catalogs = options.catalogs ?? catalogsIn(dataDir) ?? 1;
@@ -214,14 +213,16 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const store = new LocalStore({ dataDir, urls, pageUrls, supervisor, peers, release, ...(network && { network }) });
   try {
     if (imported !== undefined) await bootstrapStore(imported, { dataDir, specs, env });
-    await options.beforeSpawn?.(store);
     if (store.isStopping) throw new LabError('no-store', 'The store was stopped before its processes started.');
     supervisor.startAll();
     options.onStarting?.(store);
     const limit = { limitMs: options.readyLimitMs ?? readyLimitMsDefault };
     if (options.onMissing === undefined) await supervisor.waitUntilReady(limit);
     else for (const missing of await supervisor.waitUntilOpen(limit)) options.onMissing(missing);
-    if (imported !== undefined) finishImport(dataDir, imported, await store.verify());
+    if (imported !== undefined) {
+      const stored = { ...imported.settings, ...chosenSettingsIn(settingsIn(settings)) };
+      finishImport(dataDir, { ...imported, settings: stored }, await store.verify());
+    }
   } catch (error) {
     await store.stop({ graceMs: 2_000 });
     throw error;

@@ -6,6 +6,7 @@ import { CatalogEpoch } from './catalog-epoch.js';
 import { CatalogLeadership } from './catalog-leadership.js';
 import { CatalogOpening } from './catalog-opening.js';
 import { LoggedLeases } from './logged-leases.js';
+import { StoredSettings } from './stored-settings.js';
 
 /**
  * A catalog whose leadership the test controls, on a log that applies entries immediately. `openings` records each call
@@ -23,7 +24,8 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
   } as unknown as CachePublisher;
   const epoch = new CatalogEpoch();
   const stock = { read: async () => [{ name: 'tux', quantity: 1, priceCents: 100 }] };
-  const opening = new CatalogOpening(machine, log, publisher, new LoggedLeases(machine, log), epoch, stock);
+  const settings = new StoredSettings(machine, log, { set: {}, recorded: {} });
+  const opening = new CatalogOpening(machine, log, publisher, new LoggedLeases(machine, log), epoch, stock, settings);
   const leadership = new CatalogLeadership(epoch, {} as Election, hasStandBys);
   return { epoch, leadership, opening, openings, publisher };
 }

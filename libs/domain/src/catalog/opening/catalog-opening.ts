@@ -7,10 +7,12 @@ import { StockStateMachine } from '../stock/stock-state-machine.js';
 import { CatalogEpoch } from './catalog-epoch.js';
 import { type InitialStock, InitialStockError, initialStockToken } from './initial-stock.js';
 import { LoggedLeases } from './logged-leases.js';
+import { StoredSettings } from './stored-settings.js';
 
 /**
- * Makes the catalog ready to serve once its log is applied. It loads the initial stock on the very first start, and
- * then opens the `CachePublisher`, which grants leases to the frontends' caches and invalidates them.
+ * Makes the catalog ready to serve once its log is applied. It stores the shop settings, loads the initial stock on the
+ * very first start, and then opens the `CachePublisher`, which grants leases to the frontends' caches and invalidates
+ * them.
  *
  * After a restart or a leader change, the catalog acknowledges no sale until all leases that earlier catalog processes
  * may have granted have expired, whatever lease duration those processes used. Reads are served immediately.
@@ -32,6 +34,7 @@ export class CatalogOpening {
     private readonly leases: LoggedLeases,
     private readonly epoch: CatalogEpoch,
     @Inject(initialStockToken) private readonly initialStock: InitialStock,
+    private readonly settings: StoredSettings,
   ) {
     // The catalog's startup code awaits `opened` later. This handler prevents an unhandled rejection until then.
     this.opened.catch(() => undefined);
@@ -53,11 +56,11 @@ export class CatalogOpening {
     }
     const isFirstStart = !this.machine.ledger.isLoaded;
     try {
-      if (isFirstStart) {
-        const products = await this.initialStock.read();
-        signal.throwIfAborted();
-        await this.log.propose({ kind: 'load', products }, { needs: versionNeededByProducts(products) });
-      }
+      // A list that cannot be used leaves nothing stored. The prices follow their currency, so that they never lack it.
+      const products = isFirstStart ? await this.initialStock.read() : undefined;
+      signal.throwIfAborted();
+      await this.settings.store();
+      if (products) await this.log.propose({ kind: 'load', products }, { needs: versionNeededByProducts(products) });
     } catch (error) {
       if (!(error instanceof InitialStockError)) throw error;
       this.settle.reject(error);
@@ -68,6 +71,8 @@ export class CatalogOpening {
     signal.throwIfAborted();
     this.epoch.begin(term);
     this.logger.log(`The catalog is open in epoch ${term} with ${this.machine.ledger.list().length} products.`);
+    if (!this.settings.effective.isRestocking)
+      this.logger.log('Restocking is off: sold-out toys stay sold out. To turn it on, set RESTOCK=on.');
     this.settle.resolve();
   }
 }

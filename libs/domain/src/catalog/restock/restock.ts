@@ -7,7 +7,7 @@ import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 export type RestockRound =
-  /** The previous restock is still running, or the catalog is not serving. */
+  /** The previous restock is still running, the catalog is not serving, or restocking is off. */
   | { readonly kind: 'skipped' }
   /** `names` is empty when nothing was out of stock. */
   | { readonly kind: 'restocked'; readonly names: readonly string[] }
@@ -33,7 +33,8 @@ export class Restock {
 
   /** Runs one round of restocking. Never rejects. */
   async round(level: number): Promise<RestockRound> {
-    if (this.isRunning || !this.epoch.isOpen) return { kind: 'skipped' };
+    const isOff = this.machine.ledger.settings.isRestocking === false;
+    if (this.isRunning || !this.epoch.isOpen || isOff) return { kind: 'skipped' };
     this.isRunning = true;
     try {
       return { kind: 'restocked', names: await this.restock(level) };

@@ -1,4 +1,4 @@
-import type { KeyedOrder, ProductDetails, RepricedToy, SaleResult, StockItem } from '@toystore/contracts';
+import type { KeyedOrder, ProductDetails, RepricedToy, SaleResult, ShopSettings, StockItem } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
 
 /**
@@ -16,7 +16,8 @@ export type StockCommand =
   | ImportCommand
   | CorrectCommand
   | DeliverCommand
-  | VersionCommand;
+  | VersionCommand
+  | SettingsCommand;
 
 /**
  * Loads the initial stock. Only the first such command has an effect: after it, the log is the source of truth, not the
@@ -167,6 +168,15 @@ export type CorrectionVerdict =
 export interface LeaseCommand {
   readonly kind: 'lease';
   readonly longestMs: number;
+}
+
+/**
+ * Stores shop settings, and keeps those that it omits. It has the kind of a `VersionCommand`, which 0.10.0 applies
+ * without any effect, so a catalog of that release can still follow or open the log.
+ */
+export interface SettingsCommand {
+  readonly kind: 'version';
+  readonly settings: ShopSettings;
 }
 
 export type RecordedOutcome = 'sold' | 'insufficient_stock' | 'unknown_product';

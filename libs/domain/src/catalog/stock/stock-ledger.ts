@@ -4,6 +4,7 @@ import {
   emptySoldDigest,
   type OrderContent,
   type SaleResult,
+  type ShopSettings,
   unreachable,
 } from '@toystore/contracts';
 import { noFieldLeft, type WithEveryField } from '../../upgrade/snapshot-fields.js';
@@ -66,6 +67,7 @@ export class StockLedger {
   private soldCount = 0;
   private digest = emptySoldDigest;
   private longestLease: number | undefined;
+  private shopSettings: ShopSettings | undefined;
 
   apply({ index, command }: StockEntry): StockResult {
     invariant(index > this.lastIndex, `entry ${index} comes after entry ${this.lastIndex}`);
@@ -85,6 +87,7 @@ export class StockLedger {
         this.longestLease = command.longestMs;
         return { kind: 'lease-recorded' };
       case 'version':
+        if ('settings' in command) this.shopSettings = { ...this.shopSettings, ...command.settings };
         return { kind: 'version-recorded' };
       case 'import':
         return this.import(command);
@@ -149,6 +152,10 @@ export class StockLedger {
     return this.longestLease;
   }
 
+  get settings(): ShopSettings {
+    return this.shopSettings ?? {};
+  }
+
   find(name: string): ProductFigures | undefined {
     return this.products.get(name);
   }
@@ -194,6 +201,7 @@ export class StockLedger {
       ...(till && { till, openCosts: this.sessions.openCosts() }),
       ...(this.hasCorrections && { removed: this.listRemoved() }),
       ...(this.hasDeliveries && { hasDeliveries: true as const }),
+      ...(this.shopSettings && { settings: this.shopSettings }),
     } as const;
     return snapshot satisfies WithEveryField<StockSnapshot, typeof snapshot>;
   }
@@ -218,6 +226,7 @@ export class StockLedger {
       openCosts,
       removed = [],
       hasDeliveries = false,
+      settings,
       ...unread
     } = stored;
     noFieldLeft(unread);
@@ -228,6 +237,7 @@ export class StockLedger {
     this.soldCount = soldDebits;
     this.digest = soldDigest;
     this.longestLease = longestLeaseMs;
+    this.shopSettings = settings;
     this.products.clear();
     this.similarNames.clear();
     for (const product of products) this.add(checked(product));

@@ -1,3 +1,4 @@
+import type { ShopSettings } from '@toystore/contracts';
 import type { DebitRecord } from './legacy/debit-memory.js';
 import type { ProductFigures } from './product-stock.js';
 import type { OpenCosts, SessionContents } from './sales-sessions.js';
@@ -27,6 +28,8 @@ export interface StockSnapshot {
   /** The stock counters of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];
   readonly hasDeliveries?: true;
+  /** Absent until a setting is stored. A catalog of 0.10.0 drops this field. */
+  readonly settings?: ShopSettings;
 }
 
 /** The log store verifies the checksums of snapshots, so it is sufficient to check the version. */

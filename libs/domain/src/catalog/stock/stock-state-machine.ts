@@ -44,12 +44,12 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
    * Hashes the whole state, which takes tens of milliseconds with thousands of toys. The result is cached, because
    * every status response contains it, and clients poll the status while they search for a leader.
    *
-   * The costs of sales are excluded, so that the digest matches that of replicas on earlier releases, which do not store
-   * them.
+   * The costs of sales and the settings are excluded, because equal replicas differ in them after one has restored a
+   * snapshot that lacks them.
    */
   digest(): string {
     if (this.cachedDigest !== undefined) return this.cachedDigest;
-    const { openCosts: _openCosts, ...state } = this.ledger.snapshot();
+    const { openCosts: _openCosts, settings: _settings, ...state } = this.ledger.snapshot();
     this.cachedDigest = createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
     return this.cachedDigest;
   }

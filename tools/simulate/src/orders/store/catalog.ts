@@ -35,6 +35,7 @@ import {
   type StockCommand,
   type StockResult,
   StockStateMachine,
+  StoredSettings,
   TakeDebits,
   TakeSales,
 } from '@toystore/domain/catalog';
@@ -144,6 +145,7 @@ export class Catalog extends GroupMember<Run> {
         const prices = new PriceGate(log, hosted.election);
         const epoch = new CatalogEpoch();
         const leases = new LoggedLeases(machine, log);
+        const settings = new StoredSettings(machine, log, { set: {}, recorded: {} });
         const logVersion = logVersionOf(store, process, hosted);
         this.run = {
           logVersion,
@@ -151,7 +153,15 @@ export class Catalog extends GroupMember<Run> {
           machine,
           epoch,
           leadership: new CatalogLeadership(epoch, hosted.election, store.hasStandBys),
-          opening: new CatalogOpening(machine, log, publisher, leases, epoch, { read: () => this.initialStock() }),
+          opening: new CatalogOpening(
+            machine,
+            log,
+            publisher,
+            leases,
+            epoch,
+            { read: () => this.initialStock() },
+            settings,
+          ),
           importToys: new ImportToys(machine, prices, publisher),
           correctToys: new CorrectToys(machine, prices, publisher, logVersion),
           readStock: new ReadStock(machine, epoch),

@@ -1,0 +1,51 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
+import { defaultShopSettings, type ShopSettings } from '@toystore/contracts';
+import type { StockCommand, StockResult } from '../stock/stock-command.js';
+import { StockStateMachine } from '../stock/stock-state-machine.js';
+
+/** The shop settings that this process was given. */
+export interface GivenSettings {
+  /** The variables that are set. They replace the stored values. */
+  readonly set: ShopSettings;
+  /** The values that only fill gaps in the stored ones. */
+  readonly recorded: ShopSettings;
+}
+
+export const givenSettingsToken = Symbol('the shop settings that this process was given');
+
+/** Keeps the shop settings in the catalog's log, so that no later start has to repeat them. */
+@Injectable()
+export class StoredSettings {
+  /** The log index of the last entry that this process wrote. */
+  private storedAt: number | undefined;
+
+  constructor(
+    private readonly machine: StockStateMachine,
+    @InjectReplicatedLog('catalog') private readonly log: ReplicatedLog<StockCommand, StockResult>,
+    @Inject(givenSettingsToken) private readonly given: GivenSettings,
+  ) {}
+
+  /** The settings that are in force while this process leads. */
+  get effective(): Required<ShopSettings> {
+    return { ...defaultShopSettings, ...this.chosen };
+  }
+
+  /** Call this when the process begins to lead, before it serves. Throws any error of `ReplicatedLog.propose`. */
+  async store(): Promise<void> {
+    const settings = this.chosen;
+    if (Object.keys(settings).length > 0) this.storedAt = (await this.log.propose({ kind: 'version', settings })).index;
+  }
+
+  /**
+   * Stores the settings again if the log has grown since. A standby of 0.10.0 leaves them out of its snapshots, and
+   * would otherwise lack them after its upgrade.
+   */
+  async repeat(): Promise<void> {
+    if (this.storedAt !== this.machine.ledger.sequence) await this.store();
+  }
+
+  private get chosen(): ShopSettings {
+    return { ...this.given.recorded, ...this.machine.ledger.settings, ...this.given.set };
+  }
+}
