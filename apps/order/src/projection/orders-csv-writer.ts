@@ -31,6 +31,11 @@ export class OrdersCsvWriter {
     return this.rows?.isAtEndOfLedger === true && !this.isLedgerReplaced;
   }
 
+  /** Whether the file is known to have no row that the ledger lacks. */
+  get isVerified(): boolean {
+    return this.rows?.isAtEndOfFile === true;
+  }
+
   /** Makes the writer verify the file again, because a snapshot can have fewer orders, or other times. */
   noteSnapshot(): void {
     this.isLedgerReplaced = true;

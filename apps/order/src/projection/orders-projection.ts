@@ -16,6 +16,9 @@ const pauseMs = 100;
  */
 @Injectable()
 export class OrdersProjection implements OnApplicationBootstrap, OnApplicationShutdown {
+  private onMatch: () => void = () => undefined;
+  /** Resolves when the file first has exactly the ledger's orders, and thus none of another store. */
+  readonly matchesLedger: Promise<void> = new Promise((resolve) => (this.onMatch = resolve));
   private readonly logger = new Logger(OrdersProjection.name);
   private readonly csv: CsvCopy;
   private readonly writer: OrdersCsvWriter;
@@ -25,14 +28,23 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   private pause: NodeJS.Timeout | undefined;
   private isRunning = false;
   private isFailing = false;
+  private ordersAwaited = 0;
 
-  constructor(machine: OrderStateMachine, @Inject(orderConfig.KEY) config: Pick<OrderConfig, 'ordersCsvPath'>) {
+  constructor(
+    private readonly machine: OrderStateMachine,
+    @Inject(orderConfig.KEY) config: Pick<OrderConfig, 'ordersCsvPath'>,
+  ) {
     this.csv = new CsvCopy(config.ordersCsvPath);
     this.writer = new OrdersCsvWriter(this.csv, machine.ledger, (message) => this.logger.warn(message));
     machine.changes$.subscribe(({ kind }) => {
       if (kind === 'restored') this.writer.noteSnapshot();
       this.writeIfDue();
     });
+  }
+
+  /** Leaves the file untouched until the ledger has this many orders. */
+  waitForOrders(count: number): void {
+    this.ordersAwaited = count;
   }
 
   onApplicationBootstrap(): void {
@@ -58,8 +70,10 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   /** Updates the file, and then starts a pause. Never rejects. */
   private async write(): Promise<void> {
     const { path } = this.csv;
+    if (this.machine.ledger.orderCount < this.ordersAwaited) return this.pauseFor(pauseMs);
     try {
       await this.writer.catchUp();
+      if (this.writer.isVerified) this.onMatch();
       if (this.isFailing) this.logger.log(`${path} can be written again and is complete.`);
       this.isFailing = false;
       this.pauseFor(pauseMs);

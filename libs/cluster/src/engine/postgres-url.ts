@@ -23,6 +23,11 @@ export function postgresUrlOf(url: string, access: EngineAccess): string {
   return `${url.trim()}${url.includes('?') ? '&' : '?'}${given.join('&')}`;
 }
 
+/** Whether the operator has accepted that a failover of the server at this URL loses the latest writes. */
+export function acceptsLoss(url: string): boolean {
+  return /[?&]acceptLoss=true(&|$)/.test(url.trim());
+}
+
 function passwordIn(file: string | undefined): string | undefined {
   if (file === undefined) return undefined;
   // Remove the trailing line break that editors and `echo` add.
