@@ -1,6 +1,6 @@
 # The toy store: three order replicas, three catalogs and two frontends. See ../store/kubernetes.md.
 #
-# It runs on one node, but needs three to survive the failure of any one. Check with `kubectl get pods -o wide` that no
+# It needs three worker nodes to survive the failure of any one. Check with `kubectl get pods -o wide` that no
 # node has two order replicas, two catalogs or both frontends.
 #
 # Adapt these parts to your cluster:
@@ -8,6 +8,8 @@
 # - The ConfigMap: add settings for all processes, such as LAB_PAGE: 'off' for a public store.
 # - `storage`: if your storage cannot expand volumes, raise the size before they are created.
 # - `minDomains` (twice): uncomment it to leave a replica Pending rather than let it share a node with another.
+# - `nodeTaintsPolicy` (twice): uncomment it if a tainted node, such as a control plane, leaves pods Pending on fewer
+#   than three workers. A drain can then put two replicas on one node.
 # - `fsGroup`: remove it on OpenShift, which assigns groups itself.
 #
 # `minReadySeconds` cannot replace the readiness probes' `initialDelaySeconds`. `kubectl drain` ignores it, and so do
@@ -48,6 +50,7 @@ spec:
       topologySpreadConstraints: # with three nodes, a node failure affects only one of these pods
         - maxSkew: 1
           # minDomains: 3
+          # nodeTaintsPolicy: Honor
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           labelSelector: { matchLabels: { app: order } }
@@ -106,6 +109,7 @@ spec:
       topologySpreadConstraints: # with three nodes, a node failure affects only one of these pods
         - maxSkew: 1
           # minDomains: 3
+          # nodeTaintsPolicy: Honor
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           labelSelector: { matchLabels: { app: catalog } }

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { ApiServer, hasApiServer } from '../kubernetes/api-server.js';
@@ -10,7 +11,11 @@ interface Pod {
 }
 
 const manifest = await readFile(new URL('../../../../docs/kubernetes/store.yaml', import.meta.url), 'utf8');
-const manifests = { 'as it is': manifest, 'with minDomains': manifest.replaceAll('# minDomains: 3', 'minDomains: 3') };
+const manifests = {
+  'as it is': manifest,
+  'with minDomains': manifest.replaceAll('# minDomains: 3', 'minDomains: 3'),
+  'with nodeTaintsPolicy': manifest.replaceAll('# nodeTaintsPolicy: Honor', 'nodeTaintsPolicy: Honor'),
+};
 
 if (!hasApiServer)
   console.warn('NO KUBERNETES: placement is not tested here. conda-forge: kubernetes-server, kubernetes-client.');
@@ -40,22 +45,60 @@ if (!hasApiServer)
     'on %i nodes, with store.yaml %s, gives the nodes %j members of each group',
     async (nodeCount, variant, expected) => {
       for (let number = 1; number <= nodeCount; number++) await addNode(`node-${number}`);
-      await createMembers(manifests[variant]);
-      await until('the scheduler has decided on every pod', async () => {
-        const { items } = await server.call<{ items: readonly Pod[] }>('GET', pods);
-        return items.every(({ status }) => status.conditions?.some(({ type }) => type === 'PodScheduled'));
-      });
 
-      const { stdout } = await server.run(namedBlock('kubernetes-placement'));
-
-      for (const group of ['order', 'catalog']) {
-        const nodes = [...stdout.matchAll(new RegExp(`^${group}-.* (node-\\d)`, 'gm'))].map(([, node]) => node);
-        const counts = [...new Set(nodes)].map((node) => nodes.filter((each) => each === node).length);
-        expect(counts.sort((a, b) => b - a)).toEqual(expected);
-      }
+      expect(await place(manifests[variant])).toEqual([expected, expected]);
     },
     300_000,
   );
+
+  // A drain taints its node with `node.kubernetes.io/unschedulable`.
+  it.each([
+    [['node-role.kubernetes.io/control-plane'], 'as it is', [1, 1]],
+    [['node-role.kubernetes.io/control-plane'], 'with nodeTaintsPolicy', [2, 1]],
+    [['node-role.kubernetes.io/control-plane', 'other'], 'as it is', [1]],
+    [['node-role.kubernetes.io/control-plane', 'other'], 'with nodeTaintsPolicy', [3]],
+    [['node.kubernetes.io/unschedulable'], 'as it is', [1, 1]],
+  ] as const)(
+    'on 3 nodes of which some have the taints %j, with store.yaml %s, gives the others %j members of each group',
+    async (keys, variant, expected) => {
+      for (const number of [1, 2, 3]) await addNode(`node-${number}`);
+      for (const number of [1, 2, 3]) await setTaint(`node-${number}`, keys[number - 1]);
+
+      expect(await place(manifests[variant])).toEqual([expected, expected]);
+    },
+    300_000,
+  );
+
+  /** Resolves to the numbers of order replicas on the nodes that have any, and to those of the catalogs. */
+  async function place(text: string): Promise<readonly (readonly number[])[]> {
+    await createMembers(text);
+    await until('the scheduler has decided on every pod', async () => {
+      const { items } = await server.call<{ items: readonly Pod[] }>('GET', pods);
+      return items.every(({ status }) => status.conditions?.some(({ type }) => type === 'PodScheduled'));
+    });
+    const { stdout } = await server.run(namedBlock('kubernetes-placement'));
+    return ['order', 'catalog'].map((group) => {
+      const nodes = [...stdout.matchAll(new RegExp(`^${group}-.* (node-\\d)`, 'gm'))].map(([, node]) => node);
+      return [...new Set(nodes)].map((node) => nodes.filter((each) => each === node).length).sort((a, b) => b - a);
+    });
+  }
+
+  /** The scheduler has seen the change once it has placed a pod that selects the label of the same update. */
+  async function setTaint(name: string, key: string | undefined): Promise<void> {
+    const labels = { update: randomUUID() };
+    const taints = key === undefined ? null : [{ key, effect: 'NoSchedule' }];
+    await server.call('PATCH', `/api/v1/nodes/${name}`, { metadata: { labels }, spec: { taints } });
+    await server.call('POST', '/api/v1/namespaces/default/pods', {
+      metadata: { name: labels.update },
+      spec: {
+        nodeSelector: labels,
+        tolerations: [{ operator: 'Exists' }],
+        serviceAccountName: name,
+        containers: [{ name, image: 'unused' }],
+      },
+    });
+    await server.run(`kubectl wait --for=condition=PodScheduled pod/${labels.update} --namespace default --timeout=3m`);
+  }
 
   async function addNode(name: string): Promise<void> {
     const metadata = { name, labels: { 'kubernetes.io/hostname': name } };
