@@ -9,7 +9,7 @@ const paired = new Set(
   `upgrade earlier-release/group-upgrade earlier-release/jobs-upgrade stored-data stored-jobs engines
   stand-by-catalogs operation order-cost order-history pages public-api unknown-flags starting
   earlier-release/cache-behaviour earlier-release/change-log-upgrade export-command forgotten-separator offline-export
-  jest-debugger max-cost max-cost-upgrade private-notes stored-triggers shop-settings nightly/cache-behaviour
+  jest-debugger lost-orders max-cost max-cost-upgrade private-notes stored-triggers shop-settings nightly/cache-behaviour
   nightly/bundles nightly/containers nightly/monitoring nightly/npm-scripts nightly/nx-serve nightly/nx-targets
   nightly/older-releases nightly/single-faults`
     .split(/\s+/)

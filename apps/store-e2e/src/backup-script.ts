@@ -1,3 +1,4 @@
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { namedBlock } from './named-block.js';
 
@@ -7,9 +8,21 @@ import { namedBlock } from './named-block.js';
  */
 export function backupScript(block: string, folder: string): string {
   const commands = namedBlock(block)
-    .replaceAll(/(?<= )\w+\.toystore/g, (name) => join(folder, name))
+    .replaceAll(/(?<= )\w+\.toystore|(?<= ")\w+-\$\(date [^)]+\)\.toystore/g, (name) => join(folder, name))
     .replaceAll('mktemp -d', `mktemp -d -p ${folder}`)
-    .replaceAll('|| break', '|| exit')
     .replaceAll('npm run lab --', 'node tools/lab/dist/main.js');
-  return `set -e\n${commands}`;
+  return `set -e\numask 022\n${commands}`;
+}
+
+/** Returns the paths of the backups in `folder` whose names have this prefix, a date and a time. The oldest is first. */
+export function backupsIn(folder: string, prefix: 'shop' | 'upgrade'): readonly string[] {
+  const dated = new RegExp(`^${prefix}-\\d{4}-\\d\\d-\\d\\d-\\d{6}\\.toystore$`);
+  return readdirSync(folder)
+    .filter((name) => dated.test(name))
+    .sort()
+    .map((name) => join(folder, name));
+}
+
+export function modeOf(path: string): number {
+  return statSync(path).mode & 0o777;
 }

@@ -12,7 +12,7 @@ done
 mkdir -p "$root/etc/ssl/certs" "$root/proc" "$root/sys" "$root/dev" "$root/run"
 mkdir -m 1777 "$root/tmp"
 
-for name in sh node env printenv cp mkdir chmod rm find cat flock ln mv sync; do
+for name in sh node env printenv cp mkdir chmod rm find cat flock ln mv sync date tail stat; do
   program=$(readlink -f "$(command -v "$name")")
   cp "$program" "$root/usr/bin/$name"
   for library in $(ldd "$program" | grep -o '/[^ ]*'); do cp -L --parents "$library" "$root"; done

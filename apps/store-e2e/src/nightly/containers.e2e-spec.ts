@@ -1,9 +1,9 @@
-import { copyFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { backupScript } from '../backup-script.js';
+import { backupScript, backupsIn, modeOf } from '../backup-script.js';
 import { canRunContainers, ContainerEngine, ulimits } from '../containers/container-engine.js';
 import { namedBlock, pageWith } from '../named-block.js';
 import { until } from '../store-under-test.js';
@@ -49,8 +49,8 @@ if (!isPossible)
   afterEach(async () => {
     await engine.podman('rm', '--all', '--force', '--time=0');
     await engine.podman('volume', 'rm', '--all', '--force');
-    for (const file of ['compose.override.yaml', 'monday.toystore', 'shop.toystore', 'upgrade.toystore'])
-      await rm(join(folder, file), { force: true });
+    for (const file of await readdir(folder))
+      if (/^compose\.override|\.toystore$/.test(file)) await rm(join(folder, file));
   }, 300_000);
   afterAll(async () => {
     await engine?.stop();
@@ -83,8 +83,12 @@ if (!isPossible)
     expect(await request(host, `/products/${name}`)).toMatchObject({ data: { quantity } });
   }
 
-  async function backupIn(file: string): Promise<{ orders: number }> {
-    const check = `node tools/lab/dist/main.js import ${join(folder, file)} --dry-run --json`;
+  const latest = (prefix: 'shop' | 'upgrade'): string => backupsIn(folder, prefix).at(-1) ?? 'no backup';
+
+  /** Checks that an export is valid and private, and resolves to its summary. */
+  async function backupIn(path: string): Promise<{ orders: number }> {
+    expect(modeOf(path)).toBe(0o600);
+    const check = `node tools/lab/dist/main.js import ${path} --dry-run --json`;
     return JSON.parse(await engine.shell(check, checkout)) as { orders: number };
   }
 
@@ -97,7 +101,7 @@ if (!isPossible)
 
   /**
    * Follows the manual's procedure for a shop in euros without restocking: takes a backup, sells more, exports the
-   * stopped store, and returns to the backup. `restore` resolves to the output of `verify`, and `offline` has the
+   * stopped store, and returns to the backup, which fails until the loss is accepted. `restore` resolves to the output of `verify`, and `offline` has the
    * settings that the export of the stopped store records.
    */
   async function expectRestore(
@@ -111,19 +115,22 @@ if (!isPossible)
       );
     await sell(host);
     await follow('backup');
-    const saved = await backupIn('monday.toystore');
+    const saved = await backupIn(latest('shop'));
     await sell(host);
     await follow('stop');
     await follow('export');
     expect(saved).toMatchObject(shop);
-    expect(await backupIn('shop.toystore')).toMatchObject({ ...offline, orders: saved.orders + 1 });
+    expect(await backupIn(join(folder, 'shop.toystore'))).toMatchObject({ ...offline, orders: saved.orders + 1 });
 
-    await copyFile(join(folder, 'monday.toystore'), join(folder, 'shop.toystore'));
+    await copyFile(latest('shop'), join(folder, 'shop.toystore'));
+    await expect(restore()).rejects.toThrow(/lacks 1 order[^]*\n {2}\/data\/(order[-\d]*\/)?orders\.csv/);
+    await follow('accept-loss');
     expect(await restore()).toContain(`Every invariant holds: ${saved.orders} order`);
     await until('the store serves the saved stock', () => succeeds(expectSavedStock), 240_000);
     await untilSelling(() => sell(host));
     await follow('backup');
-    expect(await backupIn('monday.toystore')).toMatchObject(shop);
+    expect(await backupIn(latest('shop'))).toMatchObject(shop);
+    expect(backupsIn(folder, 'shop')).toHaveLength(2);
   }
 
   describe('in one container', () => {
@@ -155,7 +162,7 @@ if (!isPossible)
 
       expect(await follow('upgrade-verify')).toContain('Every invariant holds: 1 order');
       await follow('backup');
-      for (const file of ['upgrade.toystore', 'monday.toystore'])
+      for (const file of [latest('upgrade'), latest('shop')])
         expect(await backupIn(file)).toMatchObject({ ...shop, orders: 1 });
     }, 900_000);
 
@@ -257,7 +264,7 @@ if (!isPossible)
       await follow('upgrade-backup');
       const report = await follow('upgrade');
 
-      expect(report).toContain(`Every invariant holds: ${(await backupIn('upgrade.toystore')).orders} order`);
+      expect(report).toContain(`Every invariant holds: ${(await backupIn(latest('upgrade'))).orders} order`);
       expect(await follow('upgrade-settings')).toBe('EUR\noff\n');
     }, 900_000);
 
@@ -327,10 +334,16 @@ if (!isPossible)
     await follow('upgrade');
     await untilSelling(() => sell(address));
 
-    expect((await backupIn('upgrade.toystore')).orders).toBeGreaterThan(0);
+    expect((await backupIn(latest('upgrade'))).orders).toBeGreaterThan(0);
     expect(await follow('upgrade-status')).toMatch(/order-1 .*running/);
     await expectToysManaged(follow, address);
-    await expectRestore(follow, () => follow('import').then(() => follow('start')), { host: address });
+    const restore = async (): Promise<string> => {
+      await follow('check');
+      await follow('import');
+      return follow('start');
+    };
+    await expectRestore(follow, restore, { host: address });
+    expect(await shell('compose exec -T order stat -c %a /data/shop.toystore')).toBe('600\n');
   }, 900_000);
 });
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
 import { UndiciTransport } from '@toystore/contracts';
-import { backupScript } from '../backup-script.js';
+import { backupScript, backupsIn, modeOf } from '../backup-script.js';
 import { ApiServer, hasApiServer } from '../kubernetes/api-server.js';
 import { checkout, LoopbackCluster } from '../kubernetes/loopback-cluster.js';
 import type { KubernetesObject, Workload } from '../kubernetes/manifest.js';
@@ -91,7 +91,9 @@ if (!isPossible)
       expect(toys).toContain('robot,3,10.00');
       expect(toys).toContain('tux,40,19.99');
       expect(toys).not.toContain('fox');
-      expect(await readFile(join(folder, 'upgrade.toystore'), 'utf8')).toContain('robot');
+      const [backup = ''] = backupsIn(folder, 'upgrade');
+      expect(await readFile(backup, 'utf8')).toContain('robot');
+      expect(modeOf(backup)).toBe(0o600);
     } finally {
       await cluster.stop();
       await rm(folder, { recursive: true, force: true });
@@ -224,6 +226,8 @@ if (!isPossible)
         await inPods('backup');
         await sell('lost');
         await cluster.exec('frontend-0', 'toystore verify');
+        const copy = join(cluster.volumeOf('order-0'), 'orders.csv');
+        await until('the order is in the CSV copy', async () => (await readFile(copy, 'utf8')).includes('\n1,tux,'));
         await cluster.replacePods([]);
         for (const pod of ['order-1', 'order-2', 'catalog-0', 'catalog-2'])
           await rm(cluster.volumeOf(pod), { recursive: true });
@@ -232,7 +236,9 @@ if (!isPossible)
         await runWithNode(script('stop'));
         await cluster.replacePods(await objectsOf('store'));
         expect(await inPods('export')).toContain('has 2 orders');
-        await copyFile(join(folder, 'monday.toystore'), join(folder, 'shop.toystore'));
+        await copyFile(backupsIn(folder, 'shop')[0] ?? '', join(folder, 'shop.toystore'));
+        await expect(inPods('import')).rejects.toThrow(copy);
+        await inPods('accept-loss');
         const archive = /are now in (\S+)\./.exec(await inPods('import'))?.[1] ?? '';
         await runWithNode(script('start'));
         const restored = await objectsOf('store');
@@ -241,7 +247,7 @@ if (!isPossible)
 
         expect(await inPods('verify')).toContain('Every invariant holds: 1 order on 3 replicas');
         expect([await sell('new'), await sell('saved')]).toMatchObject([{ orderNumber: 1 }, { orderNumber: 0 }]);
-        expect(await cluster.exec('order-0', `ls ${archive}/order`)).toContain('orders.csv');
+        expect(await cluster.exec('order-0', `cat ${archive}/orders-*.csv`)).toContain('\n1,tux,');
       } finally {
         await cluster.stop();
         await rm(folder, { recursive: true, force: true });

@@ -120,6 +120,10 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
       await store.follow('import-machine', places);
       await store.follow('start-restored', places);
     };
+    const acceptLoss = async (places: readonly number[]): Promise<void> => {
+      await expect(store.follow('import-machine', places)).rejects.toThrow(/--dry-run[^]*order\/orders\.csv/);
+      await store.follow('accept-loss-machine', places);
+    };
     await copyFile(laptopExport, join(store.folder, 'shop.toystore'));
     await restore(machines);
     await store.untilServing(machines);
@@ -130,6 +134,7 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
     const report = await store.shell(1, `set -e\n${backup}`);
     await expectAllOrdersOf(buyers);
     const orders = Number(/has (\d+) orders/.exec(report)?.[1]);
+    await acceptLoss(machines);
     await restore(machines);
     await store.untilServing(machines);
     const saved = await buyers.save(join(store.folder, 'saved.csv'), orders);
@@ -137,6 +142,7 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested her
 
     // Machine 3 misses the second restore, and keeps running with the longer log of the first.
     await expectAllOrdersOf(await shop(machines));
+    await acceptLoss([1, 2]);
     await store.follow('import-machine', [1, 2]);
     for (const place of [1, 2]) await store.start(place);
     await store.untilServing([1, 2]);

@@ -81,7 +81,7 @@ if (!hasPostgres || !hasEtcd)
     const lines = namedBlock(name)
       .split('\n')
       .map((line) => line.replace(/^\$ /, '').replace(/^git .* && npm start$/, 'npm start'))
-      .filter((line) => /^(npm|curl|cp|mv|while) /.test(line) && !needsThreeMachines.test(line));
+      .filter((line) => /^((npm|curl|cp|mv|while) |copy=)/.test(line) && !needsThreeMachines.test(line));
     if (lines.length === 0) throw new Error(`The block [${name}] has no command to run.`);
     return lines;
   }

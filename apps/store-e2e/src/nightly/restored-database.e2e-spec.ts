@@ -59,6 +59,7 @@ const run = promisify(execFile);
 
     await stopMembers();
     await follow('pg-restore');
+    await run('sh', ['-c', namedBlock('accept-loss').replaceAll('data/var', dataDir)]);
     startMembers();
     await sell('restored');
 

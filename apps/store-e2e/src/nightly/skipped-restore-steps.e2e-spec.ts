@@ -7,7 +7,7 @@ import { canCreateNamespaces } from '../three-machines/network-namespaces.js';
 
 const linesOf = (block: string): string[] => namedBlock(block).split('\n');
 const [, exportLine = ''] = linesOf('export-offline');
-const [stop = '', importLine = ''] = linesOf('import-machine');
+const [stop = '', , importLine = ''] = linesOf('import-machine');
 const [start = '', verify = ''] = linesOf('start-restored');
 const status = 'npm run lab -- status --env /etc/toystore/store.env';
 const backup = 'npm run lab -- export shop.toystore --env /etc/toystore/store.env';

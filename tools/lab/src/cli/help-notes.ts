@@ -237,6 +237,9 @@ also present if a running store could not write, and "unread" then lists members
   import: `An import into an existing store is rejected without --replace. A store whose import was interrupted
 does not start. The file - is standard input.
 
+--replace is rejected while an orders.csv of the old store has later orders than the file. To accept
+their loss, move away the files that the error names.
+
 On one machine, --replace verifies the new store before it moves the old one into replaced-DATE. It
 keeps the cluster secret and, without --catalogs, the number of catalogs (made odd on local disks).
 

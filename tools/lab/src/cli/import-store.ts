@@ -2,8 +2,9 @@ import { resolve } from 'node:path';
 import { isStream } from '../moving/file-target.js';
 import { readImport } from '../moving/read-import.js';
 import { recordedSettings } from '../moving/recorded-settings.js';
-import { replaceStore } from '../moving/replace-store.js';
+import { replaceStore, requireReplaceable } from '../moving/replace-store.js';
 import { readStaged } from '../moving/staged-file.js';
+import { findExport } from '../moving/store-file.js';
 import { catalogsIn } from '../store/catalog-count.js';
 import { startStore } from '../store/start-store.js';
 import type { ImportReport, ImportStore } from './moving-commands.js';
@@ -22,9 +23,17 @@ async function tryImport(file: string, dataDir: string): Promise<ImportReport> {
   return { dataDir, orders, products, ...settings };
 }
 
+/** Like {@link tryImport}, but also checks the store that the file would replace. */
+async function tryImportOver(file: string, dataDir: string): Promise<ImportReport> {
+  const report = await tryImport(file, dataDir);
+  await requireReplaceable(resolve(dataDir), report.orders);
+  return report;
+}
+
 export const importStore: ImportStore = async ({ dataDir, environmentFile, engine, dryRun, replace, ...options }) => {
-  if (dryRun) return tryImport(options.file, dataDir);
+  if (dryRun && !replace) return tryImport(options.file, dataDir);
   if (environmentFile === undefined) {
+    if (dryRun) return tryImportOver(options.file, dataDir);
     const importFrom = (file: string): Promise<ImportReport> =>
       (replace ? importOver : importInto)(
         resolve(dataDir),
@@ -38,20 +47,22 @@ export const importStore: ImportStore = async ({ dataDir, environmentFile, engin
     dataDir: resolve(dataDir),
     settings: readMembersFile(environmentFile),
     replace,
+    dryRun,
   });
 };
 
 /** Like {@link importInto}, but replaces a store. The new one has as many catalogs, if its engine allows that number. */
-function importOver(
+async function importOver(
   dataDir: string,
   { file, catalogs }: LocalImport,
   engine: Readonly<Record<string, string>>,
 ): Promise<ImportReport> {
-  return replaceStore(dataDir, (folder) => {
+  const importStaged = (folder: string): Promise<ImportReport> => {
     const previous = catalogsIn(dataDir) ?? 1;
     const allowed = engine['ENGINE'] || previous % 2 === 1 ? previous : previous + 1;
     return importInto(folder, { file, catalogs: catalogs ?? allowed }, engine);
-  });
+  };
+  return replaceStore(dataDir, importStaged, (await findExport(file))?.orders);
 }
 
 /** Imports the file into a new store, which runs only until it has been verified. */

@@ -151,11 +151,11 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
     )
     .option('--replace', 'move the stopped store in --data-dir into a subfolder, and put the new one in its place')
     .option('--catalogs <count>', 'how many catalogs the new store has', wholeNumber)
-    .option('--dry-run', 'only validate the file: load it into memory and check every invariant')
+    .option('--dry-run', 'only validate the file, and with --replace also check the old store; change nothing')
     .option('--json', 'print one JSON document on stdout')
     .action(async (file: string, options: ImportOptions, command: Command) => {
       const { dataDir, env, engine, catalogs, replace, dryRun = false } = options;
-      if (env !== undefined && !dryRun) requireMachineOptions(command);
+      if (env !== undefined && (replace || !dryRun)) requireMachineOptions(command);
       const report = await importStore({
         ...(dryRun && { dryRun }),
         ...(replace && { replace }),
@@ -198,23 +198,12 @@ function contents(orders: number, products: number): string {
   return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
 }
 
-function replacedLines(
-  { replaced, orders, isOnServer }: ImportReport,
-  { env, engine }: ImportOptions,
-): readonly string[] {
+function replacedLines({ replaced }: ImportReport, { env, engine }: ImportOptions): readonly string[] {
   if (replaced === undefined) return [];
-  const remedy =
-    isOnServer || replaced.wasOnServer
-      ? 'start the old store with its own settings and export it'
-      : 'export that folder with --offline';
-  const loss = ` THE FILE LACKS ${counted(replaced.orders - orders, 'order')} of theirs, from number ${orders}. To lose none, ${remedy}, and import the result instead.`;
   const members = env === undefined ? "store's folders" : 'order replica and catalog';
   const moved =
     'THE NEW STORE IS ON LOCAL DISKS, but the old one was on PostgreSQL or etcd. To keep it there, repeat this import with --engine.';
-  return [
-    `The old ${members} are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`,
-    ...(replaced.wasOnServer && !engine ? [moved] : []),
-  ];
+  return [`The old ${members} are now in ${replaced.folder}.`, ...(replaced.wasOnServer && !engine ? [moved] : [])];
 }
 
 const catalogDefaults: Readonly<Record<string, number>> = { RESTOCK_LEVEL: 100, RESTOCK_INTERVAL_MS: 10_000 };

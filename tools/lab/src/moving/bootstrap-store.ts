@@ -47,6 +47,7 @@ export function requireNewStore(dataDir: string, storeName: string | undefined):
 
 /** Throws if the folder contains a store or a part of one that is not `ignored`. `advice` ends the error's message. */
 export function requireNoStore(dataDir: string, advice: string, ignored: readonly string[] = []): void {
+  if (!existsSync(dataDir)) return;
   requireNoHalfImport(dataDir);
   const there = readdirSync(dataDir).filter(
     (name) => !ignored.includes(name) && /^(store-name|(order|catalog)(-\d+)?|(orders|catalog)\.identity)$/.test(name),

@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
 import { foundGroup } from '@quorumkit/leader';
@@ -446,6 +446,25 @@ describe('an offline export', () => {
     expect(readdirSync(dataDir).sort()).toEqual(['catalog', 'order', expect.stringMatching(/^replaced-/)]);
     expect(await exportOffline({ file, dataDir: replaced?.folder ?? '' })).toMatchObject({ orders: 2 });
     expect((await readOrders(file)).map(({ number }) => number)).toEqual([0, 1]);
+  });
+
+  it('replaces the members of a machine only without later orders, and retires the old ones', async () => {
+    const source = await folderWith(storeWithOrders(2));
+    const [file, dataDir] = [join(source, 'backup'), join(temporaryFolder(), 'toystore')];
+    await exportOffline({ file, dataDir: source });
+    const replace = (dryRun: boolean) => importMachine(file, { dataDir, settings: {}, replace: true, dryRun });
+    await replace(true);
+    expect(existsSync(dataDir)).toBe(false);
+    await replace(false);
+    const copy = join(dataDir, 'order', 'orders.csv');
+    writeFileSync(copy, 'number,name\n0,tux\n1,tux\n2,tux\n');
+
+    for (const dryRun of [true, false]) await expect(replace(dryRun)).rejects.toThrow(/lacks 1 order[^]*orders\.csv/);
+    expect(readdirSync(dataDir).sort()).toEqual(['catalog', 'order']);
+
+    writeFileSync(copy, 'number,name\n0,tux\n1,tux\n');
+    const { replaced } = await replace(false);
+    expect(readdirSync(replaced?.folder ?? '').sort()).toEqual(['catalog', 'order', 'store-retired']);
   });
 
   it('is imported on a machine only without another currency, and never over existing members', async () => {

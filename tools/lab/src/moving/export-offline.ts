@@ -2,10 +2,11 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageDamagedError, StoreInUseError } from '@quorumkit/leader';
 import { OfflineGroup, readStoppedMember, type StoppedMember } from '@quorumkit/leader/internal';
+import { ordersInCopy } from '@toystore/cluster/engine';
 import type { Reconciliation } from '@toystore/domain/recovery';
 import type { Environment } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
-import { csvCopies, lastOrderIn } from './csv-copies.js';
+import { csvCopies } from './csv-copies.js';
 import { exportError } from './export-error.js';
 import { recordedSettings, settingsIn } from './recorded-settings.js';
 import { type SavedExport, saveExport } from './save-export.js';
@@ -81,7 +82,7 @@ export async function exportOffline(options: {
 async function missingOrders({ folders }: FoundMembers, { orders }: ReconciledStore): Promise<readonly string[]> {
   const problems: string[] = [];
   for (const path of csvCopies('orders', folders)) {
-    const last = await lastOrderIn(path);
+    const last = (await ordersInCopy(path)) - 1;
     if (last >= orders)
       problems.push(
         `ORDERS ARE MISSING: the CSV copy ${path} has the orders ${orders} to ${last}, which no intact log has. Save that file, and check whether a backup has more orders.`,

@@ -2,15 +2,16 @@ import { chown, mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promis
 import { join } from 'node:path';
 import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/leader';
 import { nodeFileOps } from '@quorumkit/leader/internal';
-import type { LogServer } from '@toystore/cluster/engine';
+import { type LogServer, storeEngine } from '@toystore/cluster/engine';
 import { ConfigError, currencyField, engineFields, type Environment, readConfig } from '@toystore/service';
 import { withVolumeAdvice } from '@toystore/service/launch';
 import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
-import { lastOrderIn } from './csv-copies.js';
+import { ordersIn, requireNoLaterOrders } from './later-orders.js';
 import { readImport } from './read-import.js';
 import { archiveMembers, folderNames, requireSilentReplicas, requireStoppedMembers } from './replaced-members.js';
+import { clearRetirement, markRetired } from './retirement.js';
 import { type MovedGroup, movedGroups, type StoreFile } from './store-file.js';
 
 interface MachineImport {
@@ -18,6 +19,8 @@ interface MachineImport {
   readonly settings: Environment;
   /** Whether the stopped members in `dataDir` are archived. Otherwise, they prevent the import. */
   readonly replace?: boolean | undefined;
+  /** Whether to stop after the checks of the file, the settings and `dataDir`. */
+  readonly dryRun?: boolean | undefined;
 }
 
 /**
@@ -26,30 +29,28 @@ interface MachineImport {
  */
 export async function importMachine(
   file: string,
-  { dataDir, settings, replace = false }: MachineImport,
+  { dataDir, settings, replace = false, dryRun = false }: MachineImport,
 ): Promise<ImportReport> {
   const store = await readImport(file, settings);
   try {
     const config = readConfig({ ...engineFields, currency: currencyField() }, settings);
-    await mkdir(dataDir, { recursive: true });
     if (replace) await requireStoppedMembers(dataDir);
     const advice = 'Check --data-dir. To replace the folders order and catalog, stop the services and add --replace.';
     requireNoStore(dataDir, advice, replace ? Object.values(folderNames) : []);
-    const { storeEngine } = await import('@toystore/cluster/engine');
+    await requireNoLaterOrders([join(dataDir, folderNames.orders)], store.orders);
+    const report = { dataDir, orders: store.orders, products: store.products, ...store.settings };
+    if (dryRun) return report;
+    await mkdir(dataDir, { recursive: true });
     const engine = await storeEngine(config);
     if (engine !== undefined) {
       if (replace) await requireSilentReplicas(settings);
       await createOnServer(store, engine);
     }
     const folder = await (engine === undefined ? createFolders(store, dataDir) : archiveMembers(dataDir));
-    return {
-      dataDir,
-      orders: store.orders,
-      products: store.products,
-      ...store.settings,
-      ...(folder && { replaced: { folder, orders: (await lastOrderIn(join(folder, 'order', 'orders.csv'))) + 1 } }),
-      ...(engine && { isOnServer: true }),
-    };
+    clearRetirement(dataDir);
+    const replaced = folder && { folder, orders: await ordersIn([join(folder, folderNames.orders)]) };
+    if (replaced) markRetired(replaced.folder, { by: 'import --replace', orders: replaced.orders }, console.warn);
+    return { ...report, ...(replaced && { replaced }), ...(engine && { isOnServer: true }) };
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
     if (cause instanceof ConfigError)

@@ -20,7 +20,7 @@ function write(folder: string, files: Readonly<Record<string, string>>): string 
 function importInto(folder: string): Promise<ImportReport> {
   return Promise.resolve({
     dataDir: write(folder, { 'order-1/new': '', 'cluster-secret': 'new' }),
-    orders: 1,
+    orders: 2,
     products: 1,
   });
 }
@@ -40,6 +40,14 @@ describe('replacing the store on one machine', () => {
     expect(readFileSync(join(dataDir, 'cluster-secret'), 'utf8')).toBe('old');
   });
 
+  it('rejects an export that declares too few orders before it imports anything', async () => {
+    const neverImport = (): never => {
+      throw new Error('The import has started.');
+    };
+
+    await expect(replaceStore(write(temporaryFolder(), oldStore), neverImport, 1)).rejects.toThrow('lacks 1 order');
+  });
+
   it('removes the traces of an interrupted import, and creates no empty archive', async () => {
     const dataDir = write(temporaryFolder(), { 'import-unfinished': '', [`.replace-${process.pid}/order-2/a`]: '' });
 
@@ -51,6 +59,7 @@ describe('replacing the store on one machine', () => {
   it.each<[string, Record<string, string>, () => unknown, RegExp]>([
     ['the import fails', {}, () => Promise.reject(new LabError('start-failed', 'No.')), /was not replaced/],
     ['the moves fail', {}, () => jest.spyOn(nodeFileOps, 'syncFolder').mockRejectedValueOnce(new Error('EIO')), /EIO/],
+    ['a replica has later orders', { 'order-3/orders.csv': 'n\n2,c\n' }, () => undefined, /order-3.orders\.csv$/],
     ['the folder is that of one of several machines', { 'order/a': '' }, () => undefined, /add --env/],
   ])('changes nothing if %s', async (_, files, afterImport, message) => {
     const dataDir = write(temporaryFolder(), { ...oldStore, ...files });

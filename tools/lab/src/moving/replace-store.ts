@@ -12,7 +12,7 @@ import { isRunning, runningTasks } from '../serve/task-file.js';
 import { hasLeftover } from '../supervision/pid-file.js';
 import { processStart } from '../supervision/process-start.js';
 import { importMarkerFileName } from './bootstrap-store.js';
-import { lastOrderIn } from './csv-copies.js';
+import { ordersIn, requireNoLaterOrders } from './later-orders.js';
 import { archivePath, runningMemberIn } from './replaced-members.js';
 import { markRetired } from './retirement.js';
 
@@ -22,26 +22,27 @@ const storeFiles: readonly string[] = ['store-name', lastSettingsFile, retiremen
 /**
  * Replaces the stopped store in the lab's data folder, and moves the old one into a subfolder. The old store is not
  * touched until `importInto` has created and verified the new one. The cluster secret and the owner's files stay.
+ *
+ * @param exportedOrders - The number of orders that the export declares, so that a loss is rejected before the import.
  */
 export async function replaceStore(
   dataDir: string,
   importInto: (folder: string) => Promise<ImportReport>,
+  exportedOrders = Infinity,
 ): Promise<ImportReport> {
   const staging = join(dataDir, `.replace-${process.pid}`);
   try {
     mkdirSync(dataDir, { recursive: true });
-    requireLabLayout(dataDir);
-    await requireStopped(dataDir);
+    await requireReplaceable(dataDir, exportedOrders);
     removeAbandonedImports(dataDir);
     const report = await importInto(staging).catch((error: unknown) => {
       throw error instanceof LabError ? error.reworded((text) => `${text}\n${dataDir} was not replaced.`) : error;
     });
     // The old store may have been started during the import.
-    await requireStopped(dataDir);
+    await requireReplaceable(dataDir, report.orders);
     const folder = await swap(dataDir, staging);
     if (folder === undefined) return { ...report, dataDir };
-    const lastOrders = await Promise.all(partsIn(folder).map((name) => lastOrderIn(join(folder, name, 'orders.csv'))));
-    const orders = Math.max(...lastOrders) + 1;
+    const orders = await ordersIn(processFoldersIn(folder));
     markRetired(folder, { by: 'import --replace', orders }, console.warn);
     return { ...report, dataDir, replaced: { folder, orders, wasOnServer: existsSync(join(folder, 'store-name')) } };
   } catch (error) {
@@ -49,6 +50,18 @@ export async function replaceStore(
   } finally {
     if (existsSync(staging)) rmSync(staging, { recursive: true });
   }
+}
+
+/** Throws if the store in the lab's data folder must not be replaced by an export with this many orders. */
+export async function requireReplaceable(dataDir: string, exportedOrders: number): Promise<void> {
+  if (!existsSync(dataDir)) return;
+  requireLabLayout(dataDir);
+  await requireStopped(dataDir);
+  await requireNoLaterOrders(processFoldersIn(dataDir), exportedOrders);
+}
+
+function processFoldersIn(folder: string): readonly string[] {
+  return partsIn(folder).flatMap((name) => (processFolder.test(name) ? join(folder, name) : []));
 }
 
 function partsIn(folder: string): readonly string[] {
@@ -70,7 +83,7 @@ async function requireStopped(dataDir: string): Promise<void> {
       'store-running',
       `${what}, so the old store could still accept orders. Nothing was changed. ${remedy}`,
     );
-  const folders = partsIn(dataDir).flatMap((name) => (processFolder.test(name) ? join(dataDir, name) : []));
+  const folders = processFoldersIn(dataDir);
   let member: string | undefined;
   for (const folder of folders)
     member ??= (await runningMemberIn(folder, 'orders')) ?? (await runningMemberIn(folder, 'catalog'));

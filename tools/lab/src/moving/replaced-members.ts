@@ -42,7 +42,7 @@ export async function requireSilentReplicas(settings: Environment): Promise<void
 function stillRunning(what: string): LabError {
   return new LabError(
     'store-exists',
-    `${what}, so the old store could still accept orders. Nothing was changed. Stop the services on all machines, and import again. If the store has sold since the export, export it again first.`,
+    `${what}, so the old store could still accept orders. Nothing was changed. Stop all services of the store, and import again. If the store has sold since the export, export it again first.`,
   );
 }
 

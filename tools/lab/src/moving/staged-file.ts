@@ -40,7 +40,7 @@ export async function exportStaged(
 export async function readStaged<T>({ file, dataDir }: Stream, read: (file: string) => Promise<T>): Promise<T> {
   const staged = await stagingPath(dataDir);
   try {
-    await writeThrough(staged, chunksOf(file)).catch((cause: unknown) => {
+    await writeThrough(staged, chunksOf(file), 0o600).catch((cause: unknown) => {
       throw new LabError('data-folder', `${file} cannot be imported: ${messageOf(cause)}. Nothing was changed.`, {
         cause,
       });
