@@ -40,17 +40,15 @@ const timeoutMs = 60_000;
     await toy.getByText('€25.99').waitFor();
     const note = toy.getByLabel('Note (optional)');
     const addNote = toy.getByRole('button', { name: 'Add a note' });
-    const shownParts = (): Promise<boolean[]> =>
-      Promise.all([addNote, note, toy.getByText('Anyone can read this note')].map((part) => part.isVisible()));
-    expect(await shownParts()).toEqual([true, false, false]);
+    const shownParts = (): Promise<boolean[]> => Promise.all([addNote, note].map((part) => part.isVisible()));
+    expect(await shownParts()).toEqual([true, false]);
     await addNote.press('Enter');
     // The button that reveals the order's note field disappears, so the shopper cannot hide a note before sending it.
-    expect(await shownParts()).toEqual([false, true, true]);
+    expect(await shownParts()).toEqual([false, true]);
     await page.keyboard.type('<b>for Ada</b>');
     await note.press('Enter');
     await note.pressSequentially('Bo');
-    const hint = toy.locator(`#${await note.getAttribute('aria-describedby')}`);
-    expect(await hint.innerText()).toContain('Anyone can read this note');
+    expect(await toy.innerText()).not.toContain('Anyone can read');
     await toy.getByRole('button', { name: /buy/i }).click();
 
     // If the test machine stalled and the order timed out, retry it as a shopper would.
@@ -63,17 +61,14 @@ const timeoutMs = 60_000;
       await placed.or(again).first().waitFor();
     }
     await toy.getByText('98').first().waitFor();
-    expect([await shownParts(), await note.inputValue()]).toEqual([[true, false, false], '']);
+    expect([await shownParts(), await note.inputValue()]).toEqual([[true, false], '']);
     await page.locator('#orders').getByText('2 × tux for €51.98').waitFor();
     await page.getByLabel('Order number').fill('0');
     await page.getByRole('button', { name: 'Look up' }).click();
-    await page.getByText('Order 0: 2 × tux for €51.98, “<b>for Ada</b> Bo”.').waitFor();
+    await page.getByText('Order 0: 2 × tux for €51.98.').waitFor();
     // Unlike `textContent`, `innerText` has only the line breaks that are rendered.
-    for (const shown of [toy.getByRole('status'), page.locator('#orders'), page.locator('#lookup-answer')])
+    for (const shown of [toy.getByRole('status'), page.locator('#orders')])
       expect(await shown.innerText()).toContain('“<b>for Ada</b>\nBo”');
-    expect(await (await fetch(`${sut.store.url}/orders/0`)).text()).toBe(
-      '{"data":{"number":0,"name":"tux","quantity":2,"note":"<b>for Ada</b>\\nBo"}}',
-    );
     expect(failures).toEqual([]);
     await page.close();
   }, 300_000);
@@ -90,7 +85,8 @@ const timeoutMs = 60_000;
     await click({ atMs: 0 });
     await orders.waitFor();
     await click({ atMs: 120, clickCount: 2 });
-    await page.evaluate(`fetch('products/fox').then(({ status }) => status)`);
+    // An order begins with a request for the currency, so a second one would be sent before this ends.
+    await page.evaluate(`fetch('store').then(() => fetch('products/fox')).then(({ status }) => status)`);
     expect(sentCount).toBe(1);
     await click({ atMs: 1000 });
     await orders.nth(1).waitFor();

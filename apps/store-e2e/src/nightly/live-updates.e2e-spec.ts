@@ -97,6 +97,7 @@ const observe = `{
       await page.keyboard.press('Enter');
       await page.getByLabel('Quantity of tux').fill('2');
       await page.keyboard.press('Enter');
+      await refreshed();
       expect((await seen()).orders).toBe(0);
     });
 
@@ -112,7 +113,7 @@ const observe = `{
       await sut.store.kill('catalog');
       await card('tux').getByText('Closed').waitFor();
       await page.keyboard.press('Enter');
-      expect((await seen()).orders).toBe(0);
+      expect(await card('tux').getByRole('status').innerText()).toBe('');
       await sut.store.start('catalog');
       await card('tux').getByText('Buy', { exact: true }).waitFor();
       await page.keyboard.press('Enter');
@@ -121,7 +122,7 @@ const observe = `{
       await expectFocusOn(button('Buy tux'));
     });
 
-    it('keeps the focus in a card that changes its place, and gives it to the list when the toy is removed', async () => {
+    it('keeps the focus in a card that changes its place, and gives it to a neighbour when the toy is removed', async () => {
       await page.getByLabel('Quantity of lego').focus();
 
       for (const names of [
@@ -134,9 +135,15 @@ const observe = `{
       }
 
       expect((await seen()).blurs).toBe(0);
-      shelf = toysNamed(['tux']);
-      await card('lego').waitFor({ state: 'detached' });
-      await expectFocusOn(page.locator('#toys'));
+      for (const [names, neighbour] of [
+        [['tux', 'whale', 'fox'], card('fox')],
+        [['tux'], card('tux')],
+        [[], page.locator('#toys')],
+      ] as const) {
+        shelf = toysNamed([...names]);
+        await refreshed();
+        await expectFocusOn(neighbour);
+      }
     });
 
     it('leaves the focus alone after a click on the background', async () => {

@@ -3,7 +3,7 @@ import { JsonStorage } from './json-storage.js';
 import { OpenPurchases } from './open-purchases.js';
 import { OrderList } from './order-list.js';
 import { startLookup } from './order-lookup.js';
-import { Receipts } from './receipts.js';
+import { isReceiptFor, Receipts } from './receipts.js';
 import { Shelf } from './shelf.js';
 import { UnconfirmedList } from './unconfirmed-list.js';
 
@@ -13,18 +13,17 @@ function byId<T extends HTMLElement = HTMLElement>(id: string): T {
   return found as T;
 }
 
-/** During a rolling upgrade, the markup may come from the previous release, which lacks some elements. */
-function byIdOrDetached<Tag extends keyof HTMLElementTagNameMap>(id: string, tag: Tag): HTMLElementTagNameMap[Tag] {
-  return document.querySelector<HTMLElementTagNameMap[Tag]>(`#${id}`) ?? document.createElement(tag);
-}
-
+const receipts = new Receipts(new JsonStorage(() => localStorage), location.pathname);
+const storeTag = document.documentElement.dataset['storeTag'] ?? '';
 const orders = new OrderList(
-  { list: byId('orders'), hint: byId('no-orders'), count: byIdOrDetached('order-count', 'span') },
-  new Receipts(new JsonStorage(() => localStorage), location.pathname),
-  document.documentElement.dataset['storeTag'] ?? '',
+  { list: byId('orders'), hint: byId('no-orders'), count: byId('order-count') },
+  receipts,
+  storeTag,
 );
-const unconfirmed = new UnconfirmedList(byIdOrDetached('unconfirmed', 'div'), (name) =>
-  checkout.take(name, { kind: 'check_again' }),
+const unconfirmed = new UnconfirmedList(
+  byId('unconfirmed'),
+  (name) => checkout.take(name, { kind: 'check_again' }),
+  (name) => checkout.take(name, { kind: 'dismissed' }),
 );
 const open = new OpenPurchases(new JsonStorage(() => sessionStorage));
 const checkout: Checkout = new Checkout(open, (name, state) => {
@@ -36,11 +35,11 @@ const checkout: Checkout = new Checkout(open, (name, state) => {
 const shelf = new Shelf(
   {
     list: byId('toys'),
-    search: byIdOrDetached('search', 'input'),
+    search: byId<HTMLInputElement>('search'),
     count: byId('toy-count'),
-    noMatches: byIdOrDetached('no-matches', 'div'),
-    noMatchesText: byIdOrDetached('no-matches-text', 'p'),
-    clearSearch: byIdOrDetached('clear-search', 'button'),
+    noMatches: byId('no-matches'),
+    noMatchesText: byId('no-matches-text'),
+    clearSearch: byId<HTMLButtonElement>('clear-search'),
     more: byId<HTMLButtonElement>('more-toys'),
     freshness: byId('freshness'),
     freshnessText: byId('freshness-text'),
@@ -50,21 +49,32 @@ const shelf = new Shelf(
     formTemplate: byId<HTMLTemplateElement>('toy-form'),
     checkout,
   },
-  () => void orders.check(),
+  () => {
+    checkout.restore();
+    void orders.check();
+  },
 );
 
-const ordersToggle = byIdOrDetached('orders-toggle', 'button');
+const ordersToggle = byId('orders-toggle');
 ordersToggle.addEventListener('click', () =>
   ordersToggle.setAttribute('aria-expanded', String(ordersToggle.getAttribute('aria-expanded') !== 'true')),
 );
 addEventListener('beforeunload', (event) => {
   if (!open.areSaved) event.preventDefault();
 });
-startLookup({
-  form: byId<HTMLFormElement>('lookup'),
-  input: byId<HTMLInputElement>('order-number'),
-  output: byId('lookup-answer'),
-});
+startLookup(
+  {
+    form: byId<HTMLFormElement>('lookup'),
+    input: byId<HTMLInputElement>('order-number'),
+    output: byId('lookup-answer'),
+  },
+  (order) => {
+    const own = receipts
+      .of(storeTag)
+      .find((receipt) => receipt.orderNumber === order.number && isReceiptFor(receipt, order));
+    return own?.purchase.offer?.currency ?? shelf.currency;
+  },
+);
 shelf.start();
 orders.start();
 checkout.restore();

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { nextPurchase, type PurchaseState } from './purchase.js';
 import { formatPrice, describeStock, noticeFor } from './messages.js';
 
-const purchase = { key: 'k', name: 'tux', quantity: 3 };
+const purchase = { key: 'k', name: 'tux', quantity: 3, offer: { price: 359.3, currency: 'USD' } };
 const sending: PurchaseState = { kind: 'sending', purchase, attempt: 1, mayBePlaced: false };
 
 describe('the storefront’s order confirmation', () => {
@@ -23,6 +23,7 @@ describe('formatPrice', () => {
     [25, 'EUR', '€25.00'],
     [1_500, 'JPY', '¥1,500'],
     [25.9, 'JPY', '¥25.90'],
+    [1_500, undefined, '1,500.00'],
     [25.99, 'KWD', 'KWD\u00a025.990'],
     [9_999_899_999_000.01, 'KWD', 'KWD\u00a09,999,899,999,000.010'],
   ])('formats a price in its currency without rounding it: %d %s becomes %s', (price, currency, text) => {

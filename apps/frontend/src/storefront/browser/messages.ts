@@ -1,15 +1,16 @@
 import type { OrderContent } from '@toystore/contracts';
-import type { NotPlacedReason, PurchaseState } from './purchase.js';
+import type { NotPlacedReason, Purchase, PurchaseState } from './purchase.js';
 
 export interface Notice {
   readonly tone: 'plain' | 'good' | 'warn' | 'bad';
   readonly text: string;
   /** The label of the button that retries the purchase with the same idempotency key. */
   readonly again?: string;
+  readonly isDismissible?: boolean;
 }
 
 const notPlacedMessages: Readonly<Record<NotPlacedReason, string>> = {
-  no_leader: 'The store has no leader right now.',
+  no_leader: 'The store cannot take orders right now.',
   overloaded: 'The store is too busy right now.',
   unavailable: 'The store cannot take orders right now.',
 };
@@ -32,13 +33,15 @@ export function noticeFor(state: PurchaseState): Notice | undefined {
       return state.mayBePlaced
         ? {
             tone: 'warn',
-            text: `We could not confirm whether your order of ${state.purchase.quantity} was placed. Checking again is safe: it is placed at most once.`,
-            again: 'Check again',
+            text: `We could not confirm whether your order of ${describeAmount(state.purchase)} was placed. Checking again is safe: it is placed at most once.`,
+            again: 'Check again, and place it if missing',
+            isDismissible: true,
           }
         : {
             tone: 'warn',
             text: `The store could not take the order, so nothing was placed.${state.purchase.note === undefined ? '' : ' You can try again without the note.'}`,
-            again: 'Try again',
+            again: 'Try again to place it',
+            isDismissible: true,
           };
     case 'placed':
       return {
@@ -46,7 +49,7 @@ export function noticeFor(state: PurchaseState): Notice | undefined {
         text: `Order ${state.orderNumber} is placed: ${describeOrder(state.purchase, state.cost)}.`,
       };
     case 'refused':
-      return { tone: 'bad', text: rejection(state) };
+      return { tone: 'bad', text: rejection(state), isDismissible: true };
   }
 }
 
@@ -56,15 +59,26 @@ function rejection(state: Extract<PurchaseState, { kind: 'refused' }>): string {
       return `Not enough in stock for ${state.purchase.quantity}. Nothing was ordered.`;
     case 'unknown_product':
       return 'The store no longer has this toy. Nothing was ordered.';
+    case 'price_too_high':
+      return `The price ${state.offer ? `is now ${formatPrice(state.offer.price, state.offer.currency)} each` : 'has changed'}. Nothing was ordered. Press Buy to order at the new price.`;
     case 'invalid':
     case 'other':
       return `The order was rejected: ${state.detail}`;
   }
 }
 
-/** `cost` is undefined for an order whose cost the store did not record. */
-export function describeOrder({ name, quantity, note }: OrderContent, cost: number | undefined): string {
-  const item = cost === undefined ? `${quantity} × ${name}` : `${quantity} × ${name} for ${formatPrice(cost)}`;
+function describeAmount({ quantity, offer }: Purchase): string {
+  return offer ? `${quantity} at ${formatPrice(offer.price, offer.currency)}` : String(quantity);
+}
+
+/** `cost` is undefined for an order whose cost the store did not record. The currency is by default the purchase's own. */
+export function describeOrder(
+  { name, quantity, note, offer }: OrderContent & Pick<Purchase, 'offer'>,
+  cost: number | undefined,
+  currency: string | undefined = offer?.currency,
+): string {
+  const item =
+    cost === undefined ? `${quantity} × ${name}` : `${quantity} × ${name} for ${formatPrice(cost, currency)}`;
   return note === undefined ? item : `${item}, “${note}”`;
 }
 
@@ -79,16 +93,14 @@ const priceFormats = new Map<string, Intl.NumberFormat>();
 
 /**
  * Formats an amount with the usual decimals of its currency, but never rounds it. The store keeps hundredths in every
- * currency, so a price in yen can have a fraction.
+ * currency, so a price in yen can have a fraction. Without a currency, as on a receipt of release 0.10.0, the amount
+ * has no sign.
  */
-export function formatPrice(price: number, currency: string = pageCurrency()): string {
+export function formatPrice(price: number, currency: string | undefined): string {
+  if (currency === undefined) return price.toLocaleString('en-US', { minimumFractionDigits: 2 });
   const usual = priceFormat(currency);
   const isExact = Number.isInteger(price) || (usual.resolvedOptions().maximumFractionDigits ?? 0) >= 2;
   return (isExact ? usual : priceFormat(currency, 2)).format(price);
-}
-
-function pageCurrency(): string {
-  return globalThis.document?.documentElement.dataset['currency'] ?? 'USD';
 }
 
 function priceFormat(currency: string, minimumFractionDigits?: number): Intl.NumberFormat {

@@ -2,8 +2,6 @@ import type { OptionalContent } from '@toystore/contracts';
 import { isOpen, mayBuy, type PurchaseState } from './purchase.js';
 
 const quantityMax = 100_000;
-/** Makes the ids in each form unique. */
-let formCount = 0;
 
 /** The form in which a shopper chooses a quantity of one toy and buys it. */
 export class OrderForm {
@@ -30,10 +28,7 @@ export class OrderForm {
     this.element = part('.toy-form');
     this.quantity = part('.quantity');
     this.buy = part('.buy');
-    const hintId = `note-hint-${++formCount}`;
-    part('.note-hint').id = hintId;
     const note = part<HTMLTextAreaElement>('.note');
-    note.setAttribute('aria-describedby', hintId);
     this.noteField = part('.note-field');
     this.addNote = part('.add-note');
     this.addNote.setAttribute('aria-label', `Add a note for ${name}`);
@@ -77,11 +72,6 @@ export class OrderForm {
     return this.element.contains(document.activeElement);
   }
 
-  /** Called by the card of release 0.9.0, which a browser can load with this file during a rolling upgrade. */
-  focus(): void {
-    this.buy.focus();
-  }
-
   reset(): void {
     this.element.reset();
     this.showNote('button');
@@ -91,21 +81,17 @@ export class OrderForm {
     purchase,
     isReached,
     soldOut,
+    isRemoved,
   }: {
     readonly purchase: PurchaseState;
     readonly isReached: boolean;
     readonly soldOut: boolean;
+    readonly isRemoved: boolean;
   }): void {
+    const blocker = isRemoved ? 'Removed' : !isReached ? 'Closed' : soldOut ? 'Sold out' : undefined;
     // The button uses aria-disabled, because `disabled` would make it lose the focus.
-    this.buy.setAttribute('aria-disabled', String(soldOut || !isReached || !mayBuy(purchase)));
-    this.buy.textContent =
-      isOpen(purchase) && purchase.kind !== 'unanswered'
-        ? 'Ordering…'
-        : !isReached
-          ? 'Closed'
-          : soldOut
-            ? 'Sold out'
-            : 'Buy';
+    this.buy.setAttribute('aria-disabled', String(blocker !== undefined || !mayBuy(purchase)));
+    this.buy.textContent = isOpen(purchase) && purchase.kind !== 'unanswered' ? 'Ordering…' : (blocker ?? 'Buy');
   }
 
   /** Only `reset` hides the field for the order's note again, so the form never sends text that is hidden. */

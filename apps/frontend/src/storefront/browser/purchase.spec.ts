@@ -63,7 +63,7 @@ describe('a purchase in the storefront (nextPurchase)', () => {
     const state = after({ kind: 'restored', purchase });
 
     expect(isOpen(state)).toBe(true);
-    expect(noticeFor(state)?.again).toBe('Check again');
+    expect(noticeFor(state)?.again).toBe('Check again, and place it if missing');
   });
 
   it('is closed with a notice once the order is placed or rejected', () => {
@@ -72,7 +72,11 @@ describe('a purchase in the storefront (nextPurchase)', () => {
 
     expect(isOpen(placed)).toBe(false);
     expect(noticeFor(placed)).toEqual({ tone: 'good', text: 'Order 7 is placed: 3 × fox.' });
-    expect(noticeFor(rejected)).toEqual({ tone: 'bad', text: 'Not enough in stock for 3. Nothing was ordered.' });
+    expect(noticeFor(rejected)).toEqual({
+      tone: 'bad',
+      text: 'Not enough in stock for 3. Nothing was ordered.',
+      isDismissible: true,
+    });
     expect(nextPurchase(placed, { kind: 'buy', purchase: { ...purchase, key: 'k2' } })).toMatchObject({
       kind: 'sending',
       purchase: { key: 'k2' },

@@ -1,7 +1,17 @@
 import type { OrderRequest } from '@toystore/contracts';
 
+/** The price of one item. */
+export interface Offer {
+  readonly price: number;
+  /** An ISO 4217 code. */
+  readonly currency: string;
+}
+
 /** One purchase. It keeps the same idempotency key until its outcome is known. */
-export type Purchase = OrderRequest;
+export interface Purchase extends OrderRequest {
+  /** What the shopper saw when pressing Buy. It is missing if release 0.10.0 saved the purchase. */
+  readonly offer?: Offer;
+}
 
 /** Validates a purchase that was read from the browser's storage. */
 export function isPurchase(value: unknown): value is Purchase {
@@ -10,8 +20,21 @@ export function isPurchase(value: unknown): value is Purchase {
     typeof candidate?.name === 'string' &&
     typeof candidate.key === 'string' &&
     Number.isSafeInteger(candidate.quantity) &&
-    (candidate.note === undefined || typeof candidate.note === 'string')
+    (candidate.note === undefined || typeof candidate.note === 'string') &&
+    (candidate.offer === undefined || isOffer(candidate.offer))
   );
+}
+
+function isOffer(candidate: Partial<Offer> | null): boolean {
+  return Number.isFinite(candidate?.price) && /^[A-Z]{3}$/.test(String(candidate?.currency));
+}
+
+interface Rejection {
+  readonly kind: 'refused';
+  readonly reason: RejectionReason;
+  readonly detail: string;
+  /** The store's price, if it was too high. */
+  readonly offer?: Offer | undefined;
 }
 
 export type PurchaseResult =
@@ -21,7 +44,7 @@ export type PurchaseResult =
       readonly cost?: number | undefined;
       readonly time?: string | undefined;
     }
-  | { readonly kind: 'refused'; readonly reason: RejectionReason; readonly detail: string }
+  | Rejection
   /** This attempt placed nothing. The order may be retried after `retryAfterMs`. */
   | { readonly kind: 'not_placed'; readonly why: NotPlacedReason; readonly retryAfterMs: number }
   /** The order may have been placed: no response arrived, or the response reports an unknown outcome. */
@@ -30,7 +53,7 @@ export type PurchaseResult =
 /** The temporary reasons for which the store does not accept an order. */
 export type NotPlacedReason = 'no_leader' | 'overloaded' | 'unavailable';
 
-export type RejectionReason = 'insufficient_stock' | 'unknown_product' | 'invalid' | 'other';
+export type RejectionReason = 'insufficient_stock' | 'unknown_product' | 'price_too_high' | 'invalid' | 'other';
 
 export type PurchaseState =
   | { readonly kind: 'idle' }
@@ -51,20 +74,16 @@ export type PurchaseState =
       readonly cost?: number | undefined;
       readonly time?: string | undefined;
     }
-  | {
-      readonly kind: 'refused';
-      readonly purchase: Purchase;
-      readonly reason: RejectionReason;
-      readonly detail: string;
-    };
+  | (Rejection & { readonly purchase: Purchase });
 
 export type PurchaseEvent =
   | { readonly kind: 'buy'; readonly purchase: Purchase }
-  /** A purchase from an earlier page load whose outcome is still unknown. */
+  /** A purchase from another tab or an earlier page load whose outcome is still unknown. */
   | { readonly kind: 'restored'; readonly purchase: Purchase }
   | { readonly kind: 'responded'; readonly result: PurchaseResult }
   | { readonly kind: 'retry_due' }
-  | { readonly kind: 'check_again' };
+  | { readonly kind: 'check_again' }
+  | { readonly kind: 'dismissed' };
 
 /** The number of attempts that the page makes automatically before it leaves the retry to the shopper. */
 export const attemptsMax = 5;
@@ -81,7 +100,7 @@ export function nextPurchase(state: PurchaseState, event: PurchaseEvent): Purcha
     case 'buy':
       return !mayBuy(state) ? state : { kind: 'sending', purchase: event.purchase, attempt: 1, mayBePlaced: false };
     case 'restored':
-      return state.kind === 'idle' ? { kind: 'unanswered', purchase: event.purchase, mayBePlaced: true } : state;
+      return mayBuy(state) ? { kind: 'unanswered', purchase: event.purchase, mayBePlaced: true } : state;
     case 'responded':
       return state.kind === 'sending' ? afterResult(state, event.result) : state;
     case 'retry_due':
@@ -92,6 +111,8 @@ export function nextPurchase(state: PurchaseState, event: PurchaseEvent): Purcha
       return state.kind === 'unanswered'
         ? { kind: 'sending', purchase: state.purchase, attempt: 1, mayBePlaced: state.mayBePlaced }
         : state;
+    case 'dismissed':
+      return state.kind === 'sending' ? state : idle;
   }
 }
 
@@ -116,7 +137,10 @@ function afterResult(state: Extract<PurchaseState, { kind: 'sending' }>, result:
     case 'placed':
       return { kind: 'placed', purchase, orderNumber: result.orderNumber, cost: result.cost, time: result.time };
     case 'refused':
-      return { kind: 'refused', purchase, reason: result.reason, detail: result.detail };
+      // These rejections come before the lookup of the key, so they say nothing about an earlier attempt.
+      return state.mayBePlaced && (result.reason === 'invalid' || result.reason === 'other')
+        ? { kind: 'unanswered', purchase, mayBePlaced: true }
+        : { ...result, purchase };
     case 'not_placed':
       return attempt < attemptsMax
         ? {

@@ -12,8 +12,13 @@ export interface Receipt {
   readonly storeTag: string;
   /** The browser's clock, which only sorts the receipts. */
   readonly placedAtMs: number;
-  /** Set once the store no longer has the order. It is final, because a later order may have the same number and content. */
+  /** Set once the store no longer has the order. */
   readonly isLost?: boolean;
+  /**
+   * Set with `isLost`, which is then final, because a later order may have the same number and content. A page of release
+   * 0.10.0 does not set it, and takes every order with a note for lost, because the store's lookup returns no note.
+   */
+  readonly isLossCertain?: boolean;
 }
 
 const receiptsMax = 200;
@@ -50,7 +55,7 @@ export class Receipts {
   }
 
   markLost(receipt: Receipt): void {
-    this.write({ ...receipt, isLost: true });
+    this.write({ ...receipt, isLost: true, isLossCertain: true });
   }
 
   private write(receipt: Receipt): void {
@@ -71,13 +76,13 @@ export class Receipts {
   }
 }
 
-/** Whether the store's order is the one on the receipt. An earlier release of the store reports no cost. */
-export function isReceiptFor({ purchase, cost }: Receipt, order: OrderView): boolean {
+/** Whether the store's order is the one on the receipt. The cost and the time count only if both have them. */
+export function isReceiptFor({ purchase, cost, time }: Receipt, order: OrderView): boolean {
   return (
     order.name === purchase.name &&
     order.quantity === purchase.quantity &&
-    order.note?.normalize() === purchase.note?.normalize() &&
-    (order.cost === undefined || cost === undefined || order.cost === cost)
+    (order.cost === undefined || cost === undefined || order.cost === cost) &&
+    (order.time === undefined || time === undefined || order.time === time)
   );
 }
 

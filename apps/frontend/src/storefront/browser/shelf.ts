@@ -1,6 +1,5 @@
-import type { ProductView } from '@toystore/contracts';
 import { RowAlignment } from './row-alignment.js';
-import { fetchShelf, toysPerPage } from './store-api.js';
+import { fetchShelf, type Toy, toysPerPage } from './store-api.js';
 import { type CardOptions, ToyCard } from './toy-card.js';
 import { ToySearch } from './toy-search.js';
 
@@ -28,10 +27,16 @@ interface ShelfElements {
  * immediately after an order.
  */
 export class Shelf {
+  /** The store's currency at the last successful poll. */
+  currency: string | undefined;
   /** Includes the cards that a search hides, so that they keep what the shopper has entered. */
   private readonly cards = new Map<string, ToyCard>();
   private shown = new Set<ToyCard>();
-  private loaded: { readonly toys: ToySearch<ProductView>; readonly hasMore: boolean } | undefined;
+  /** The cards that stay in their place for the sake of their notice, although the store no longer lists their toys. */
+  private kept: Set<ToyCard> = new Set();
+  /** The position of the first toy that "Show more toys" is about to add. */
+  private firstNewOffset: number | undefined;
+  private loaded: { readonly toys: ToySearch<Toy>; readonly hasMore: boolean } | undefined;
   private query = '';
   private isReached = true;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -62,6 +67,7 @@ export class Shelf {
       document.hidden ? clearTimeout(this.timer) : void this.refresh(),
     );
     this.elements.more.addEventListener('click', () => {
+      this.firstNewOffset = this.shown.size - this.kept.size;
       this.pages += 1;
       if (this.query === '') void this.refresh();
       else this.show();
@@ -85,11 +91,11 @@ export class Shelf {
     this.isReached = response.kind === 'products';
     if (response.kind === 'products') {
       this.loaded = { toys: new ToySearch(response.products), hasMore: response.hasMore };
-      const names = new Set(response.products.map(({ name }) => name));
-      for (const name of this.cards.keys()) if (!names.has(name)) this.cards.delete(name);
+      this.currency = response.currency;
+      this.dropUnlisted(response.products);
     }
     this.show();
-    this.showFreshness(this.isReached ? 'live' : 'lost');
+    this.showFreshness(this.isReached && this.currency !== undefined ? 'live' : 'lost');
     this.onRefreshed();
     const delayMs = this.pollDelayMs(response.kind === 'products' ? response.products.length : 0);
     if (!document.hidden) this.timer = setTimeout(() => void this.refresh(), delayMs);
@@ -100,7 +106,20 @@ export class Shelf {
   }
 
   showPurchase(name: string): void {
-    this.cards.get(name)?.showPurchase();
+    const card = this.cards.get(name);
+    if (card && this.kept.has(card) && !card.needsAttention) this.show();
+    card?.showPurchase();
+  }
+
+  private dropUnlisted(products: readonly Toy[]): void {
+    const names = new Set(products.map(({ name }) => name));
+    const kept = new Set<ToyCard>();
+    for (const [name, card] of this.cards) {
+      if (names.has(name)) continue;
+      if (card.needsAttention && card.element.isConnected) kept.add(card);
+      else this.cards.delete(name);
+    }
+    this.kept = kept;
   }
 
   private pollDelayMs(toyCount: number): number {
@@ -113,6 +132,8 @@ export class Shelf {
     const needsOtherPages = this.query === '' || query === '';
     this.query = query;
     this.pages = 1;
+    this.firstNewOffset = undefined;
+    this.kept.clear();
     this.show();
     if (needsOtherPages) void this.refresh();
   }
@@ -123,6 +144,7 @@ export class Shelf {
     const matches = this.loaded.toys.find(this.query);
     const products = matches.slice(0, this.pages * (isSearch ? matchesPerPage : toysPerPage));
     this.showCards(products);
+    this.focusFirstNew(products);
     const hasMore = products.length < matches.length || (!isSearch && this.loaded.hasMore);
     this.elements.more.hidden = !hasMore;
     this.elements.noMatches.hidden = !isSearch || matches.length > 0 || this.loaded.hasMore;
@@ -139,7 +161,7 @@ export class Shelf {
     return count === 0 ? 'No toy matches your search' : `${countToys(count)} found`;
   }
 
-  private showCards(products: readonly ProductView[]): void {
+  private showCards(products: readonly Toy[]): void {
     const before = this.shown;
     this.shown = new Set();
     for (const product of products) {
@@ -149,15 +171,42 @@ export class Shelf {
       this.shown.add(card);
       if (!before.has(card)) this.sight.observe(card.element);
     }
-    for (const card of before) {
-      if (this.shown.has(card)) continue;
-      this.sight.unobserve(card.element);
-      this.rows.setNear(card.element, false);
-      card.element.remove();
+    const listed = [...this.shown].map(({ element }) => element);
+    for (const card of this.kept) {
+      if (card.needsAttention) {
+        // A new toy may only have pushed this one onto the next page.
+        if (this.loaded?.hasMore === false) card.showRemoved();
+        this.shown.add(card);
+      } else this.kept.delete(card);
     }
-    this.arrange([...this.shown].map(({ element }) => element));
+    const leaving = new Set([...before].filter((card) => !this.shown.has(card)).map(({ element }) => element));
+    this.focusNeighbour(leaving);
+    for (const element of leaving) {
+      this.sight.unobserve(element);
+      this.rows.setNear(element, false);
+      element.remove();
+    }
+    this.arrange(listed);
     this.rows.schedule();
     this.elements.list.setAttribute('aria-busy', 'false');
+  }
+
+  private focusFirstNew(products: readonly Toy[]): void {
+    const first = this.firstNewOffset === undefined ? undefined : products[this.firstNewOffset];
+    if (first === undefined) return;
+    this.firstNewOffset = undefined;
+    // The shopper may have moved on while the toys were loading.
+    if (document.activeElement === this.elements.more) focusCard(this.cardOf(first.name).element);
+  }
+
+  /** If the focus is in a card that is about to be removed, gives it to the next card that stays, or else the previous. */
+  private focusNeighbour(leaving: ReadonlySet<Element>): void {
+    const focused = document.activeElement?.closest('.toy');
+    if (!focused || !leaving.has(focused)) return;
+    const cards = [...this.elements.list.querySelectorAll<HTMLElement>('.toy')];
+    const offset = cards.findIndex((card) => card === focused);
+    const neighbour = [...cards.slice(offset), ...cards.slice(0, offset).reverse()].find((card) => !leaving.has(card));
+    if (neighbour) focusCard(neighbour, { preventScroll: true });
   }
 
   /**
@@ -165,8 +214,10 @@ export class Shelf {
    * restyle thousands of them. The card with the focus is never moved, because it would lose the focus.
    */
   private arrange(cards: readonly HTMLElement[]): void {
+    const kept = new Set<Element>([...this.kept].map(({ element }) => element));
     let next = this.elements.list.firstElementChild;
     for (const card of cards) {
+      while (next !== null && kept.has(next)) next = next.nextElementSibling;
       if (card === next || card.contains(document.activeElement)) next = card.nextElementSibling;
       else this.elements.list.insertBefore(card, next);
     }
@@ -188,6 +239,12 @@ export class Shelf {
     this.elements.freshnessText.textContent =
       state === 'live' ? 'Stock is live' : 'Nothing can be bought at the moment; trying again';
   }
+}
+
+/** The card itself gets the focus. On its Buy button, the shopper's next key press would order a toy that they did not choose. */
+function focusCard(card: HTMLElement, options?: FocusOptions): void {
+  card.tabIndex = -1;
+  card.focus(options);
 }
 
 function countToys(count: number): string {

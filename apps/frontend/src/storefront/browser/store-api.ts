@@ -1,11 +1,26 @@
-import type { OrderPlacedAnswer, OrderView, ProblemDetails, productsPerPage, ProductView } from '@toystore/contracts';
-import type { Purchase, PurchaseResult } from './purchase.js';
+import type {
+  OrderPlacedAnswer,
+  OrderView,
+  ProblemDetails,
+  productsPerPage,
+  ProductView,
+  StoreAnswer,
+} from '@toystore/contracts';
+import type { Offer, Purchase, PurchaseResult, RejectionReason } from './purchase.js';
 
 /** The number of toys in a full page of `GET /products`. */
 export const toysPerPage: typeof productsPerPage = 1_000;
 
+/** A toy with the currency of its price, which is undefined while the store does not report it. */
+export type Toy = ProductView & { readonly currency: string | undefined };
+
 export type ShelfResult =
-  | { readonly kind: 'products'; readonly products: readonly ProductView[]; readonly hasMore: boolean }
+  | {
+      readonly kind: 'products';
+      readonly products: readonly Toy[];
+      readonly currency: string | undefined;
+      readonly hasMore: boolean;
+    }
   | { readonly kind: 'unreachable' };
 export type LookupResult =
   | { readonly kind: 'found'; readonly order: OrderView }
@@ -15,6 +30,13 @@ export type LookupResult =
 /** This timeout exceeds the store's own deadline for an order, so that the page nearly always receives a response. */
 const orderTimeoutMs = 15_000;
 const readTimeoutMs = 5_000;
+
+const rejectionReasons: Readonly<Record<string, RejectionReason>> = {
+  'urn:toystore:problem:insufficient-stock': 'insufficient_stock',
+  'urn:toystore:problem:unknown-product': 'unknown_product',
+  'urn:toystore:problem:price-too-high': 'price_too_high',
+  'urn:toystore:problem:validation-failed': 'invalid',
+};
 
 /** Identifies this tab in the store's request log. */
 const sessionId = `web-${randomKey().slice(0, 12)}`;
@@ -32,8 +54,16 @@ export async function fetchShelf(pages: number): Promise<ShelfResult> {
     if (!response || !body) return { kind: 'unreachable' };
     products.push(...body.data);
     const hasMore = response.headers.get('link')?.includes('rel="next"') ?? false;
-    if (!hasMore || page === pages) return { kind: 'products', products, hasMore };
+    if (hasMore && page < pages) continue;
+    // The currency is read last, so that a new price never has an old currency.
+    const currency = await fetchCurrency();
+    return { kind: 'products', products: products.map((product) => ({ ...product, currency })), currency, hasMore };
   }
+}
+
+async function fetchCurrency(): Promise<string | undefined> {
+  const response = await send('store', { cache: 'no-cache' }, readTimeoutMs);
+  return response?.status === 200 ? (await jsonOf<Partial<StoreAnswer>>(response))?.data?.currency : undefined;
 }
 
 export async function fetchStoreTag(): Promise<string | undefined> {
@@ -51,12 +81,18 @@ export async function findOrder(number: string): Promise<LookupResult> {
   return body ? { kind: 'found', order: body.data } : { kind: 'unreachable' };
 }
 
-export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseResult> {
+export async function placeOrder({ key, offer, ...order }: Purchase): Promise<PurchaseResult> {
+  // `Max-Cost` has no currency, so the store cannot notice that the shopper saw another one.
+  const currency = await fetchCurrency();
+  if (currency === undefined) return { kind: 'not_placed', why: 'unavailable', retryAfterMs: 1000 };
+  // Without a price in this currency, the shopper has agreed to no cost. The store still returns an order that it has
+  // already placed, and otherwise responds with its price.
+  const maxCost = offer?.currency === currency ? costOf(offer, order.quantity) : '0';
   const response = await send(
     'orders?include=cost,time',
     {
       method: 'POST',
-      headers: { 'content-type': 'application/json', 'idempotency-key': key },
+      headers: { 'content-type': 'application/json', 'idempotency-key': key, 'max-cost': maxCost },
       body: JSON.stringify(order),
     },
     orderTimeoutMs,
@@ -67,7 +103,7 @@ export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseR
     if (!body) return { kind: 'unknown' };
     return { kind: 'placed', orderNumber: body.data.order_number, cost: body.data.cost, time: body.data.time };
   }
-  const problem = await jsonOf<ProblemDetails>(response);
+  const problem = await jsonOf<ProblemDetails & { readonly price?: number }>(response);
   const type = problem?.type ?? '';
   if (response.status === 503 || response.status === 429) {
     const why = response.status === 429 ? 'overloaded' : type.endsWith('no-leader') ? 'no_leader' : 'unavailable';
@@ -76,15 +112,15 @@ export async function placeOrder({ key, ...order }: Purchase): Promise<PurchaseR
   if (response.status >= 500) return { kind: 'unknown' };
   return {
     kind: 'refused',
-    reason: type.endsWith('insufficient-stock')
-      ? 'insufficient_stock'
-      : response.status === 404
-        ? 'unknown_product'
-        : type.endsWith('validation-failed')
-          ? 'invalid'
-          : 'other',
+    reason: rejectionReasons[type] ?? 'other',
     detail: problem?.detail ?? `status ${response.status}`,
+    offer: problem?.price === undefined ? undefined : { price: problem.price, currency },
   };
+}
+
+/** Multiplies in cents, because a product of decimal fractions can be slightly too low. */
+function costOf({ price }: Offer, quantity: number): string {
+  return ((Math.round(price * 100) * quantity) / 100).toFixed(2);
 }
 
 /**

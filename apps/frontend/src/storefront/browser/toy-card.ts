@@ -1,11 +1,13 @@
-import type { ProductView } from '@toystore/contracts';
 import type { Checkout } from './checkout.js';
 import { showNotice } from './notice-box.js';
 import { OrderForm } from './order-form.js';
-import type { PurchaseState } from './purchase.js';
-import { randomKey } from './store-api.js';
+import type { Offer, PurchaseState } from './purchase.js';
+import { randomKey, type Toy } from './store-api.js';
 import { blockLookOf, renderBlock } from './toy-block.js';
 import { formatPrice, describeStock, noticeFor } from './messages.js';
+
+/** A shopper needs this long to notice a new price, in ms. */
+const noticeMs = 1_500;
 
 export interface CardOptions {
   readonly template: HTMLTemplateElement;
@@ -17,8 +19,12 @@ export interface CardOptions {
 export class ToyCard {
   readonly element: HTMLLIElement;
   private form: OrderForm | undefined;
-  private product: ProductView | undefined;
+  private product: Toy | undefined;
+  private offer: Offer | undefined;
+  /** The offer that the card showed before, for as long as the shopper may not have noticed the change. */
+  private replaced: { readonly offer: Offer; readonly untilMs: number } | undefined;
   private isReached = true;
+  private isRemoved: boolean = false;
 
   constructor(
     private readonly name: string,
@@ -30,6 +36,11 @@ export class ToyCard {
     this.element.dataset['name'] = name;
     this.text('.toy-name', name);
     if (this.state.kind !== 'idle') this.showPurchase();
+  }
+
+  /** Whether the card shows a purchase that is unfinished or was rejected, which the shopper must be able to read. */
+  get needsAttention(): boolean {
+    return this.state.kind !== 'idle' && this.state.kind !== 'placed';
   }
 
   private get state(): PurchaseState {
@@ -48,20 +59,18 @@ export class ToyCard {
     }
     const picture = part(this.element, '.toy-picture');
     if (picture.childElementCount === 0) picture.append(renderBlock(blockLookOf(this.name)));
-    this.form ??= new OrderForm(this.options.formTemplate, {
-      name: this.name,
-      stock: () => this.product?.quantity ?? 1,
-      onBuy: (quantity) => this.buy(quantity),
-    });
+    this.form ??= this.createForm();
     this.enable();
     const place = part(this.element, '.toy-order');
     if (place.childElementCount === 0) place.append(this.form.element);
   }
 
-  show(product: ProductView): void {
-    const before = this.product;
+  show(product: Toy): void {
+    const before = this.isRemoved ? undefined : this.product;
+    const { price, currency } = product;
     this.product = product;
-    if (before?.price !== product.price) this.text('.toy-price', formatPrice(product.price));
+    this.isRemoved = false;
+    this.showOffer(currency === undefined ? undefined : { price, currency });
     if (before?.quantity === product.quantity) return;
     const stock = describeStock(product.quantity);
     this.element.dataset['stock'] = stock.level;
@@ -69,6 +78,14 @@ export class ToyCard {
     line.dataset['stock'] = stock.level;
     this.text('.toy-stock-text', stock.text);
     if (before && this.element.isConnected) restartAnimation(line, 'changed');
+    this.enable();
+  }
+
+  /** Shows that the store no longer lists the toy. */
+  showRemoved(): void {
+    this.isRemoved = true;
+    this.element.dataset['stock'] = part<HTMLElement>(this.element, '.toy-stock').dataset['stock'] = 'none';
+    this.text('.toy-stock-text', 'No longer sold');
     this.enable();
   }
 
@@ -83,24 +100,72 @@ export class ToyCard {
     this.notice(noticeFor(this.state));
     this.enable();
     if (this.state.kind === 'placed') this.form?.reset();
+    if (this.state.kind === 'refused' && this.state.offer) {
+      this.showOffer(this.state.offer);
+      this.replaced = undefined;
+    }
+  }
+
+  private createForm(): OrderForm {
+    const form = new OrderForm(this.options.formTemplate, {
+      name: this.name,
+      stock: () => this.product?.quantity ?? 1,
+      onBuy: (quantity) => this.buy(quantity),
+    });
+    form.element.addEventListener('misdirected', () =>
+      this.notice({
+        tone: 'warn',
+        text: `The page moved, so nothing was ordered. To buy ${this.name}, press Buy again.`,
+      }),
+    );
+    // A shopper who brings the mouse to the button only now is looking at the new price.
+    part<HTMLElement>(form.element, '.buy').addEventListener('pointerenter', ({ pointerType }) => {
+      if (pointerType === 'mouse') this.replaced = undefined;
+    });
+    return form;
+  }
+
+  private showOffer(offer: Offer | undefined): void {
+    if (offer?.price === this.offer?.price && offer?.currency === this.offer?.currency) return;
+    const seen = this.seenOffer();
+    this.replaced = seen && { offer: seen, untilMs: performance.now() + noticeMs };
+    this.offer = offer;
+    this.text('.toy-price', offer ? formatPrice(offer.price, offer.currency) : '');
+    this.enable();
+  }
+
+  /** The offer that a press of Buy accepts. Just after a rise or a change of currency, it is still the earlier one. */
+  private seenOffer(): Offer | undefined {
+    const { offer, replaced } = this;
+    if (replaced === undefined || performance.now() >= replaced.untilMs) return offer;
+    return offer?.currency === replaced.offer.currency && offer.price <= replaced.offer.price ? offer : replaced.offer;
   }
 
   private buy(quantity: number | undefined): void {
+    const offer = this.seenOffer();
     if (quantity === undefined) this.notice({ tone: 'bad', text: 'Choose a whole number from 1 to 100000.' });
-    else
+    else if (offer !== undefined)
       this.options.checkout.take(this.name, {
         kind: 'buy',
-        purchase: { name: this.name, quantity, ...this.form?.optionalContent, key: randomKey() },
+        purchase: { name: this.name, quantity, ...this.form?.optionalContent, key: randomKey(), offer },
       });
   }
 
   private enable(): void {
-    this.form?.show({ purchase: this.state, isReached: this.isReached, soldOut: this.product?.quantity === 0 });
+    this.form?.show({
+      purchase: this.state,
+      isReached: this.isReached && this.offer !== undefined,
+      soldOut: this.product?.quantity === 0,
+      isRemoved: this.isRemoved,
+    });
   }
 
   private notice(notice: ReturnType<typeof noticeFor>): void {
-    showNotice(part<HTMLElement>(this.element, '.toy-result'), notice, () =>
-      this.options.checkout.take(this.name, { kind: 'check_again' }),
+    showNotice(
+      part<HTMLElement>(this.element, '.toy-result'),
+      notice,
+      () => this.options.checkout.take(this.name, { kind: 'check_again' }),
+      () => this.options.checkout.take(this.name, { kind: 'dismissed' }),
     );
   }
 

@@ -12,6 +12,7 @@ export class UnconfirmedList {
   constructor(
     private readonly list: HTMLElement,
     private readonly onAgain: (name: string) => void,
+    private readonly onDismiss: (name: string) => void,
   ) {}
 
   show(name: string, state: PurchaseState, { hasCard }: { readonly hasCard: boolean }): void {
@@ -23,7 +24,13 @@ export class UnconfirmedList {
       const box = this.boxes.get(name) ?? this.list.appendChild(document.createElement('div'));
       this.boxes.set(name, box);
       box.className = 'notice';
-      showNotice(box, { ...notice, text: `${name}: ${notice.text}` }, () => this.onAgain(name));
+      const isDismissible = notice.isDismissible === true || state.kind === 'placed';
+      showNotice(
+        box,
+        { ...notice, text: `${name}: ${notice.text}`, isDismissible },
+        () => this.onAgain(name),
+        () => this.onDismiss(name),
+      );
     }
   }
 }
