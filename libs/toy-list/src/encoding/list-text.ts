@@ -1,6 +1,5 @@
-import { isUtf8 } from 'node:buffer';
-import { encodingChoices, readCodePage } from './code-page.js';
-import { ToyListError } from '../toys-problem.js';
+import { getBOMEncoding, normalizeEncoding, TextDecoder } from '@exodus/bytes/encoding.js';
+import { quoted, ToyListError } from '../toys-problem.js';
 
 /** Other file formats that spreadsheet programs save, identified by their first bytes. */
 const otherFiles: readonly (readonly [name: string, begin: readonly number[]])[] = [
@@ -9,63 +8,63 @@ const otherFiles: readonly (readonly [name: string, begin: readonly number[]])[]
   ['a PDF document', [0x25, 0x50, 0x44, 0x46]],
 ];
 
-/** The number of bytes that are sampled to detect UTF-16 without a byte-order mark. */
-const sampleBytes = 1024;
+const remedies = 'saved as "CSV UTF-8", or read with --encoding and the name of its encoding';
+const commonEncodings =
+  'Common encodings are windows-1252 (Western Europe and the Americas), windows-1250 (Central Europe), windows-1251 (Cyrillic), shift_jis (Japan) and utf-16le.';
 
 /**
- * Decodes a toy list and normalizes its line endings to `\n`. The list may be in UTF-8 or UTF-16, with or without a
- * byte-order mark, or in a Windows or Macintosh code page.
+ * Decodes a toy list by its byte-order mark, or else in the given encoding.
  *
- * @param encoding a label of the Encoding standard, such as `windows-1252`; if omitted, the encoding is detected
+ * @param label a label of the Encoding Standard, such as `windows-1252`
  * @throws ToyListError
  */
-export function decodeList(bytes: Uint8Array, encoding?: string): string {
+export function decodeList(bytes: Uint8Array, label = 'utf-8'): string {
   for (const [name, begin] of otherFiles) {
     if (begin.every((byte, offset) => bytes[offset] === byte))
       throw new ToyListError({ where: `the file is ${name}`, wanted: 'a CSV file: save the sheet as "CSV UTF-8"' });
   }
-  const text = encoding === undefined ? detect(bytes) : decodeAs(bytes, encoding);
-  return text.replace(/\r\n?/g, '\n');
-}
-
-function detect(bytes: Uint8Array): string {
-  const utf16 = utf16Of(bytes);
-  if (utf16 !== undefined) return new TextDecoder(utf16).decode(bytes);
-  return isUtf8(bytes) ? new TextDecoder().decode(bytes) : readCodePage(bytes);
-}
-
-function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
-  const zeros = [0, 0];
-  bytes.subarray(0, sampleBytes).forEach((byte, offset) => {
-    if (byte === 0) zeros[offset % 2] = (zeros[offset % 2] ?? 0) + 1;
+  const marked = getBOMEncoding(bytes);
+  const encoding = marked ?? normalizeEncoding(label);
+  // The standard maps the labels of the encodings that it does not support to "replacement".
+  if (encoding === null || encoding === 'replacement')
+    throw new ToyListError({
+      where: `the encoding ${quoted(label)}`,
+      wanted: 'one that is known',
+      advice: commonEncodings,
+    });
+  const text = decoded(bytes, encoding);
+  // No list starts with a null character, but UTF-16 without a mark does if it is read in another encoding.
+  if (text !== undefined && !text.slice(0, 2).includes('\0')) return text;
+  const where = `line ${text === undefined ? firstInvalidLine(bytes, encoding) : 1} of the list is not valid ${encoding}`;
+  if (marked === null) throw new ToyListError({ where, wanted: remedies, advice: commonEncodings });
+  throw new ToyListError({
+    where,
+    wanted: 'corrected, and the list saved as "CSV UTF-8"',
+    advice: 'The list has a byte-order mark, which takes precedence over --encoding.',
   });
-  const [even = 0, odd = 0] = zeros;
-  // The column names are ASCII, so half of their bytes are zero in UTF-16, and almost none in other encodings.
-  if (Math.max(even, odd) < Math.min(sampleBytes, bytes.length) / 4) return undefined;
-  return odd > even ? 'utf-16le' : 'utf-16be';
 }
 
-function decodeAs(bytes: Uint8Array, encoding: string): string {
+/** Returns undefined if the bytes are invalid. With `stream`, they may end in the middle of a character. */
+function decoded(bytes: Uint8Array, encoding: string, { stream = false } = {}): string | undefined {
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes, { stream });
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    const unicode = utf16Of(bytes) ?? (isUtf8(bytes) ? 'utf-8' : undefined);
-    const choices = (
-      unicode === undefined
-        ? encodingChoices(bytes)
-        : [{ options: `--encoding ${unicode}`, effect: 'use the detected encoding' }]
-    ).filter(({ options }) => options !== `--encoding ${encoding}`);
-    if (code === 'ERR_ENCODING_NOT_SUPPORTED')
-      throw new ToyListError({
-        where: `the encoding ${encoding}`,
-        wanted: 'one that is known, such as windows-1252, windows-1250 or macintosh',
-        choices,
-      });
-    if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
-      throw new ToyListError({ where: 'the file', wanted: `in the encoding ${encoding}, as you said`, choices });
+    if ((error as Error).name === 'TypeError') return undefined;
     throw error;
   }
+}
+
+/**
+ * A decoder does not report where it failed, so this bisects for the longest valid prefix. The first U+FFFD of a lossy
+ * decoding would not do, because a valid line may contain that character.
+ */
+function firstInvalidLine(bytes: Uint8Array, encoding: string): number {
+  let valid = { length: 0, text: '' };
+  for (let invalidLength = bytes.length + 1; invalidLength - valid.length > 1;) {
+    const length = Math.floor((valid.length + invalidLength) / 2);
+    const text = decoded(bytes.subarray(0, length), encoding, { stream: true });
+    if (text === undefined) invalidLength = length;
+    else valid = { length, text };
+  }
+  return valid.text.split(/\r\n?|\n/).length;
 }

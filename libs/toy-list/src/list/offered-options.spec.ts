@@ -73,8 +73,8 @@ describe('the options that a rejected list offers', () => {
         );
         const list = Buffer.from(lines.join('\n'), 'latin1');
 
-        expect(followOffers(list).toys[0]).toMatch(/^Top (\(T\) )?3 250$/);
-        expect(followOffers(list, '', -1).toys).not.toEqual([]);
+        expect(followOffers(list, '--encoding windows-1252').toys[0]).toMatch(/^Top (\(T\) )?3 250$/);
+        expect(followOffers(list, '--encoding windows-1252', -1).toys).not.toEqual([]);
       }
     },
   );

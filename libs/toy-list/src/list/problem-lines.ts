@@ -21,7 +21,7 @@ export function problemLines({ problems, reading }: InvalidList, howToPass: stri
   });
   return [
     ...lines,
-    ...(offered.size > 0 || problems.some(({ wanted }) => wanted.includes('COLUMN')) ? [howToPass] : []),
+    ...(offered.size > 0 || problems.some(({ wanted }) => /COLUMN|--encoding/.test(wanted)) ? [howToPass] : []),
     ...(reading === undefined ? [] : toyListReadingLines(reading)),
   ];
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { stringify } from 'csv-stringify/sync';
+import { problemLines } from './problem-lines.js';
 import { parseToys } from './toys-csv.js';
 
 const problemsOf = (list: string | Uint8Array): readonly string[] => {
@@ -35,7 +36,6 @@ describe('parseToys', () => {
     ['UTF-8 with a byte-order mark', `\ufeff${clean}`],
     ['little-endian UTF-16', Buffer.from(`\ufeff${clean}`, 'utf16le')],
     ['big-endian UTF-16', utf16be(`\ufeff${clean}`)],
-    ['UTF-16 without a byte-order mark', Buffer.from(clean, 'utf16le')],
     ['Windows line ends', clean.replaceAll('\n', '\r\n')],
     ['old Macintosh line ends', clean.replaceAll('\n', '\r')],
     ['mixed line ends', clean.replace('\n', '\r\n').replace('99\n', '99\r')],
@@ -75,48 +75,16 @@ describe('parseToys', () => {
     ]);
   });
 
-  it.each<[string, string, string]>([
-    ['windows-1252', 'Teddybär', 'Teddyb\xe4r'],
-    ['windows-1252', 'Lego® café', 'Lego\xae caf\xe9'],
-    ['windows-1250', 'żółta kolejka', '\xbf\xf3\xb3ta kolejka'],
-    ['macintosh', 'Teddybär', 'Teddyb\x8ar'],
-  ])(
-    'detects a legacy encoding automatically when only one decoding of the text is plausible (file in %s, toy name %s)',
-    (_page, name, bytes) => {
-      expect(toysOf(latin(`name,quantity,price\n${bytes},1,1\n`))).toEqual([`${name} 1 100`]);
-    },
-  );
+  it('stops at a list in a code page, says where the option goes, and reads the list with that option', () => {
+    const list = latin('name,quantity,price\ntux,1,1\nN\xf5ia \x80,1,1\n');
 
-  it('requires an explicit encoding if the bytes are ambiguous, and decodes the file with the given encoding', () => {
-    const list = latin('name,quantity,price\ntux,1,1\nch\xe8vre,1,1\n');
+    const stopped = parseToys(list);
 
-    expect(problemsOf(list)).toEqual([
-      'line 3 may be "chèvre,1,1" (windows-1252) or "chčvre,1,1" (windows-1250) must be in UTF-8: ' +
-        'save it again as "CSV UTF-8", or say which encoding it has, such as windows-1252 ' +
-        '(TOYS_CSV_ENCODING, or --encoding of an import)',
-    ]);
-    expect(toysOf(list, 'windows-1252')[1]).toBe('chèvre 1 100');
-    expect(toysOf(list, 'windows-1250')[1]).toBe('chčvre 1 100');
-  });
-
-  it.each([
-    ['klingon', 'the encoding klingon must be one that is known'],
-    ['utf-8', 'the file must be in the encoding utf-8'],
-  ])('reports a problem when the given encoding %s is unknown or does not match the file', (encoding, problem) => {
-    const file = parseToys(latin('name,quantity,price\nch\xe8vre,1,1\n'), { encoding });
-
-    expect(file.kind === 'invalid' && `${file.problems[0]?.where} must be ${file.problems[0]?.wanted}`).toContain(
-      problem,
+    expect(stopped.kind === 'invalid' && problemLines(stopped, 'Add it to the command.').join('\n')).toMatch(
+      /line 3 .*"CSV UTF-8".*--encoding[^]*Add it to the command/,
     );
-  });
-
-  it.each<[string, Uint8Array]>([
-    ['Russian', latin('name,quantity,price\n\xec\xe5\xe4\xe2\xe5\xe4\xfc,1,1\n')],
-    ['Polish', latin('name,quantity,price\nmi\x9c,1,1\n')],
-    ['Chinese', latin('name,quantity,price\n\xb8\xb1\xb3\xab\xba\xc2\xbb\xdc,1,1\n')],
-    ['UTF-8 with one byte of another encoding', latin('name,quantity,price\nTu\xeb b\xc3\xa4r,1,1\n')],
-  ])('asks for a UTF-8 file instead of guessing when it cannot detect the encoding (text: %s)', (_language, list) => {
-    expect(problemsOf(list).join()).toMatch(/^line [23].*must be in UTF-8/);
+    expect(toysOf(list, 'windows-1252')[1]).toBe('Nõia € 1 100');
+    expect(toysOf(list, 'windows-1250')[1]).toBe('Nőia € 1 100');
   });
 
   it.each([
