@@ -9,7 +9,8 @@ export function folded(text: string): string {
 
 function withoutAccents(text: string): string {
   const stripped = normalized(text, 'NFKD').replace(/[\u0300-\u036f]/g, '');
-  return normalized(stripped, 'NFC').replaceAll('ł', 'l');
+  // These letters have no decomposition. The Turkish ı must match its capital, which is I.
+  return normalized(stripped, 'NFC').replaceAll('ł', 'l').replaceAll('ı', 'i');
 }
 
 /** Compares two texts that `folded` has normalized. A `*` in the pattern matches any characters. */

@@ -21,6 +21,30 @@ describe('the toy list import with options', () => {
     ]);
   });
 
+  it.each([
+    ['kırık', 'KIRIK'],
+    ['KIRIK', 'kırık'],
+    ['indirimli', 'İNDİRİMLİ'],
+    ['ÇIKIŞ', 'çıkış'],
+  ])('matches %s in an option with the header or value %s', (given, written) => {
+    const list = `name,quantity,price,${written}\nTop,3,2,a\nDrum,1,5,${written}\n`;
+
+    expect(toysOf(list, `--skip ${given}=${given}`)).toEqual(['Top 3 200']);
+    expect(toysOf(list, `--only ${given}=${given.slice(0, 4)}*`)).toEqual(['Drum 1 500']);
+    expect(toysOf(list, `--column option=${given}`)[0]).toBe('Top (a) 3 200');
+  });
+
+  it.each([
+    ['バス', 'パス'],
+    ['かき', 'かぎ'],
+    ['ป่า', 'ป้า'],
+    ['มด', 'มีด'],
+  ])('does not match the word %s with %s', (given, other) => {
+    const list = `name,quantity,price,note\nTop,3,2,${other}\nDrum,1,5,${given}\n`;
+
+    expect(toysOf(list, `--skip note=${given}`)).toEqual(['Top 3 200']);
+  });
+
   it('uses the value of --default-quantity as the stock if the list has no quantity column', () => {
     expect(toysOf('name,price\nTop,2\n', '--default-quantity 4')).toEqual(['Top 4 200']);
   });
