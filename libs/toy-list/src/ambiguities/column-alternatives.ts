@@ -25,7 +25,11 @@ export function statusAlternatives({ offset, word, cells }: Column, { header, ro
   if (roles.get('status')?.includes(offset)) {
     const known = cells.filter((cell) => isForSale(folded(cell), word));
     // Ignoring a status column would also sell its drafts, so that is the last resort.
-    return [...sellOnly(known), ...(cells.length > valuesMax ? [ignore] : sellOnly(cells))];
+    const lastResort = cells.length > valuesMax ? [ignore] : [];
+    if (known.length > 0) return [...sellOnly(known), ...sellOnly(cells), ...lastResort];
+    // Any of the values may mean "not for sale". An empty cell is the least likely to, so it comes first.
+    const values = cells.toSorted((a, b) => Number(b === '') - Number(a === '')).slice(0, valuesMax);
+    return [...values.flatMap((value) => sellOnly([value])), ...lastResort];
   }
   const excluding = cells.filter((cell) => statusOf(folded(cell)) === false);
   if (cells.length === 1 || excluding.length === cells.length) return [ignore];

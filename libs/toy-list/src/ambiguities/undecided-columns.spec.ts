@@ -106,6 +106,25 @@ describe('a CSV column that the toy import does not recognize', () => {
   });
 
   it.each([
+    ['ritirato|', ['Drum 1 500', 'Top 3 200']],
+    ['|ritirato', ['Top 3 200', 'Drum 1 500']],
+    ['in vendita|non in vendita', ['Top 3 200', 'Drum 1 500']],
+    ['bozza|in vendita', ['Drum 1 500']],
+  ])('offers each of the status values %s separately, an empty one first, if none means "for sale"', (values, toys) => {
+    const list = listWith('Status', values);
+
+    expect(suggestionsFor(list).map((options) => toysOf(list, options).join())).toEqual(toys);
+  });
+
+  it('offers single values before --ignore for a status column with many unknown values', () => {
+    const list = ['name,quantity,price,status', ...[...'abcdefghijklm'].map((id) => `${id},1,2,fase ${id}`)].join('\n');
+
+    const counts = suggestionsFor(list).map((options) => toysOf(list, options).length);
+
+    expect(counts).toEqual([...Array<number>(12).fill(1), 13]);
+  });
+
+  it.each([
     ['Visible (1 = yes)', '1|0', '--only "Visible (1 = yes)=1"'],
     ['Status `id` $HOME', 'yes|no', '--only "#4=yes"'],
     ["Statut de l'article", 'actif|brouillon', '--only "#4=actif"'],
