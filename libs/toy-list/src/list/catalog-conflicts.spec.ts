@@ -56,6 +56,54 @@ describe('--column option', () => {
   });
 });
 
+describe('a status that excludes a row', () => {
+  const list = (rows: string): string => `name,quantity,price,status,shelf / Car,4,12,active,a / ${rows}`;
+  const stoppedBy = (rows: string, names: readonly string[], options = ''): readonly string[] =>
+    read(rows, names, options).match(/(?<=the store sells ").*(?=": .*toys remove)/g) ?? [];
+
+  it.each([
+    ['only --skip excludes it', 'Ball,4,12,active,b', '--skip shelf=b'],
+    ['only --only excludes it', 'Ball,4,12,active,b', '--only shelf=a'],
+    ['--only replaces the reading of the status', 'Ball,4,12,archived,b', '--only status=active'],
+    ['the store does not sell its toy', 'Kite,4,12,archived,b', ''],
+    ['another row sells its toy', 'Car,9,10,archived,b', ''],
+  ])('does not stop the import if %s', (_, row, options) => {
+    expect(read(list(row), ['Ball', 'Car'], options)).toBe('Car 4 1200');
+  });
+
+  it.each(['', '--skip-invalid', '--ignore-others', '--skip status=archived', '--only shelf=a'])(
+    'stops the import with the options "%s", names each existing toy once, and passes after their removal',
+    (options) => {
+      const rows = list('Ball,4,12,archived,b / Ball,,,archived,b / Kite,1,2,draft,b / Top,ask,,Hidden,b');
+
+      expect(stoppedBy(rows, ['Ball', 'Car', 'Top'], options)).toEqual(['Ball', 'Top']);
+      expect(read(rows, ['Car'], options)).toBe('Car 4 1200');
+    },
+  );
+
+  const variants = 'Handle,Title,Option1 Value,Qty,Price,Status';
+  const woo = 'ID,Type,Name,Published,Stock,Regular price,Parent,Attribute 1 value(s)';
+
+  it.each([
+    ['every row', 'name,quantity,price,status / Kite,1,2,archived', ['Kite']],
+    ['a flag', 'name,quantity,price,Archived / Car,1,2, / Kite,1,2,yes', ['Kite']],
+    ['a row next to an unknown status', list('Kite,1,2,archived,b / Top,1,2,seasonal,b'), ['Kite']],
+    ['variants', `${variants} / k,Kite,red,1,2,archived / k,,blue,1,2, / k,,,,,`, ['Kite (red)', 'Kite (blue)']],
+    ['one variant', `${variants} / k,Kite,red,1,2,active / k,,blue,1,2,draft`, ['Kite (blue)']],
+    ['a parent', `${woo} / 1,variable,Kite,0,,,, / 2,variation,Kite,1,1,2,id:1,red`, ['Kite (red)', 'Kite']],
+    ['an option in the title', `${variants} / c,Kid's Cape,M,1,2,active / c,,S,1,2,draft`, ["Kid's Cape (S)"]],
+  ])('stops the import if it applies to %s', (_, rows, toys) => {
+    expect(stoppedBy(rows, ['Kite', 'Kite (red)', 'Kite (blue)', "Kid's Cape (S)"])).toEqual(toys);
+  });
+
+  it('stops the import for a toy whose name an earlier import has shortened', () => {
+    const row = (status: string): string => list(`${'Spinning top '.repeat(6)}A,1,12,${status},b`);
+    const name = /; (.*) 1 1200/.exec(read(row('active'), [], '--long-names shorten'))?.[1] ?? '';
+
+    expect(stoppedBy(row('archived'), [name])).toEqual([name]);
+  });
+});
+
 describe('a column Cost that is implied as the price', () => {
   it.each(['Item,Qty,Cost / Kite,20,4.50', 'Name,Cost,Quantity / Kite,4.50,20'])('changes no price in %s', (rows) => {
     expect(read(rows, ['Kite'])).toMatch(/12.00 to 4.50.*--column price=Cost[^]*toys set NAME --add N/);

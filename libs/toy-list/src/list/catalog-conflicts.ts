@@ -1,5 +1,6 @@
 import { toDecimal } from '@toystore/contracts';
 import { listNames, type NamingContext, unambiguousIn } from '../rows/list-names.js';
+import type { RowSelection, WithdrawnRow } from '../rows/rows-for-sale.js';
 import type { Toy } from '../rows/toy-rows.js';
 import { identifierHeader } from '../table/column-words.js';
 import type { ProductRow } from '../table/product-rows.js';
@@ -49,6 +50,33 @@ export function contestedNames(
         'Edit the start of the name of each other toy. Or remove the existing toy with toys remove NAME: the import then adds it again, with a tag and with the stock in this list.',
       line,
     };
+  });
+}
+
+/** Finds the existing toys that a status column withdraws. An import removes no toy, so they would stay for sale. */
+export function withdrawnToys(
+  { sold, withdrawn, parents }: RowSelection,
+  context: NamingContext,
+): readonly ToyProblem[] {
+  if (withdrawn.length === 0 || context.existing.size === 0) return [];
+  // An earlier import may have shortened a name that only an excluded row has now.
+  const naming: NamingContext = { ...context, options: { ...context.options, longNames: 'shorten' } };
+  const accounted = new Set(listNames(sold, naming).map(({ text }) => text));
+  const isParent = ({ each }: WithdrawnRow): boolean => parents.has(each.row);
+  // A name depends on the other rows that would be toys, which a parent never is.
+  return [withdrawn.filter((row) => !isParent(row)), withdrawn.filter(isParent)].flatMap((rows) => {
+    const names = rows.length === 0 ? [] : listNames([...rows.map(({ each }) => each), ...sold], naming);
+    return rows.flatMap(({ each, reason }, offset) => {
+      const name = names[offset]?.contested ?? names[offset]?.text ?? '';
+      if (!context.existing.has(name) || accounted.has(name)) return [];
+      accounted.add(name);
+      return {
+        where: `line ${each.row.line}: ${reason}, but the store sells ${JSON.stringify(name)}`,
+        wanted: 'removed first, with toys remove NAME',
+        advice:
+          'An import never removes a toy. To keep selling a toy, change its status in the list, or delete its row.',
+      };
+    });
   });
 }
 

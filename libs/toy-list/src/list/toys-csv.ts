@@ -3,7 +3,7 @@ import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-p
 import type { ExistingToys } from '../rows/list-names.js';
 import { describeUnused } from '../table/column-candidates.js';
 import { type GivenOptions, type ListOptions, readListOptions } from '../table/list-options.js';
-import { contestedNames, pricesSetToCost, renamedToys } from './catalog-conflicts.js';
+import { contestedNames, pricesSetToCost, renamedToys, withdrawnToys } from './catalog-conflicts.js';
 import { listReading } from './list-reading.js';
 import { withWarnings } from './list-warnings.js';
 import { excludedRowChoices, otherColumnChoices } from '../ambiguities/nothing-to-sell.js';
@@ -88,6 +88,10 @@ function readToys(text: string, options: ListOptions, existing: ExistingToys): P
     ...titles,
     ...selection.skipped.map((row) => ({ ...row, reason: lostStock.get(row.line) ?? row.reason })),
   ];
+  // This comes first, because an offered --only would replace the reading of the status column.
+  const withdrawn = withdrawnToys(selection, { columns, options, existing });
+  if (withdrawn.length > 0)
+    return { kind: 'invalid', problems: shortened(withdrawn), reading: listReading(columns, { skipped }) };
   const suspected = options.ignoreOthers ? [] : suspectedParents(columns, selection);
   const undecided = [
     ...(options.skipInvalid ? [] : stocked),

@@ -16,6 +16,13 @@ export interface RowSelection {
   readonly parents: Parents;
   /** The product rows that are left out only because their variants are sold as separate toys instead. */
   readonly replaced: readonly ProductRow[];
+  /** The rows of products and variants that a status column excludes, whatever `--only` and `--skip` do. */
+  readonly withdrawn: readonly WithdrawnRow[];
+}
+
+export interface WithdrawnRow {
+  readonly each: ProductRow;
+  readonly reason: string;
 }
 
 type Parents = ReadonlyMap<Row, RowKind>;
@@ -34,18 +41,22 @@ export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelect
   const hasDefaultView = rows.some((row) => cellOf(row, columns, 'store-view') === '');
   const sold: ProductRow[] = [];
   const skipped: RowRemark[] = [];
+  const withdrawn: WithdrawnRow[] = [];
   for (const each of all) {
     const view = hasDefaultView ? cellOf(each.row, columns, 'store-view') : '';
-    const reason =
-      whyMalformed(each) ??
-      (view === ''
-        ? (whyNotForSale(each, columns, parents) ?? whyNoToy(each, columns))
-        : `it repeats a product for the store view ${quoted(view)}`);
+    const unusable =
+      whyMalformed(each) ?? (view === '' ? undefined : `it repeats a product for the store view ${quoted(view)}`);
+    const status = unusable === undefined ? whyWithdrawn(each, columns, parents) : undefined;
+    if (status !== undefined && !isAttachment(each, columns)) withdrawn.push({ each, reason: status });
+    const reason = unusable ?? status ?? whyFiltered(each, columns, parents) ?? whyNoToy(each, columns);
     if (reason === undefined) sold.push(each);
     else skipped.push({ line: each.row.line, name: clipped(inheritedCell(each, relating.name)), reason });
   }
-  const replaced = all.filter((each) => isParent(each) && whyNotForSale(each, columns, parents) === undefined);
-  return { all, sold, skipped, parents, replaced };
+  const replaced = all.filter(
+    (each) =>
+      isParent(each) && (whyWithdrawn(each, columns, parents) ?? whyFiltered(each, columns, parents)) === undefined,
+  );
+  return { all, sold, skipped, parents, replaced, withdrawn };
 }
 
 function isParent({ kind }: ProductRow): boolean {
@@ -106,26 +117,37 @@ export function decidingCells(
   return [inheritedCell(each, offset), ...ofParents];
 }
 
-function whyNotForSale(each: ProductRow, columns: ToyColumns, parents: Parents): string | undefined {
-  const { header, roles, only, skip } = columns;
-  const reason = (offset: number, excludes: (value: string) => boolean): string | undefined => {
-    const cells = decidingCells(each, offset, columns, parents);
-    const cell = cells.find((text) => excludes(folded(text)));
-    if (cell === undefined) return undefined;
-    const source = [each.row, ...each.ancestors].find(({ cells }) => (cells[offset] ?? '') === cell);
-    const owner = source === each.row ? '' : ` for its product on line ${source?.line}`;
-    return `${header.quoted(offset)} is ${cell === '' ? 'empty' : quoted(cell)}${owner}`;
-  };
-  for (const offset of roles.get('status') ?? []) {
-    const why = reason(offset, (value) => isForSale(value, header.words[offset] ?? '') === false);
+function whyWithdrawn(each: ProductRow, columns: ToyColumns, parents: Parents): string | undefined {
+  for (const offset of columns.roles.get('status') ?? []) {
+    const word = columns.header.words[offset] ?? '';
+    const why = excludingCell(each, offset, columns, parents, (value) => isForSale(value, word) === false);
     if (why !== undefined) return why;
   }
-  for (const [name, filter] of [['only', only] as const, ['skip', skip] as const]) {
-    for (const [offset, patterns] of filter) {
+  return undefined;
+}
+
+function whyFiltered(each: ProductRow, columns: ToyColumns, parents: Parents): string | undefined {
+  for (const name of ['only', 'skip'] as const) {
+    for (const [offset, patterns] of columns[name]) {
       const isListed = (value: string): boolean => patterns.some((pattern) => matchesPattern(pattern, value));
-      const why = reason(offset, (value) => isListed(value) === (name === 'skip'));
+      const why = excludingCell(each, offset, columns, parents, (value) => isListed(value) === (name === 'skip'));
       if (why !== undefined) return `${why} (--${name})`;
     }
   }
   return undefined;
+}
+
+/** Describes the first deciding cell of a column that `excludes` the row, if there is one. */
+function excludingCell(
+  each: ProductRow,
+  offset: number,
+  columns: ToyColumns,
+  parents: Parents,
+  excludes: (value: string) => boolean,
+): string | undefined {
+  const cell = decidingCells(each, offset, columns, parents).find((text) => excludes(folded(text)));
+  if (cell === undefined) return undefined;
+  const source = [each.row, ...each.ancestors].find(({ cells }) => (cells[offset] ?? '') === cell);
+  const owner = source === each.row ? '' : ` for its product on line ${source?.line}`;
+  return `${columns.header.quoted(offset)} is ${cell === '' ? 'empty' : quoted(cell)}${owner}`;
 }
