@@ -1,4 +1,3 @@
-export { comparedWithStore } from './list/list-currency.js';
 export { withWarnings } from './list/list-warnings.js';
 export { problemLines } from './list/problem-lines.js';
 export { type InvalidList, type ParsedList, parseToys, type Toy } from './list/toys-csv.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import type { InitialStock, StoredSettings } from '@toystore/domain/catalog';
 import { type FirstImport, firstImportFile, toyListBytesMax, toyListReadingLines } from '@toystore/contracts';
-import { comparedWithStore, optionsInSetting, type ParsedList, type Toy, ToyListError } from '@toystore/toy-list';
+import { optionsInSetting, type ParsedList, type Toy, ToyListError } from '@toystore/toy-list';
 import type { CatalogConfig } from '../config/catalog.config.js';
 import type { ToyListParser } from './toy-list-parser.js';
 import { ToysFileError } from './toys-file-error.js';
@@ -42,8 +42,7 @@ export class ToysFile implements InitialStock {
       throw error;
     }
     const count = list.toys.length === 1 ? '1 toy' : `${list.toys.length} toys`;
-    const reading = comparedWithStore(list.reading, this.shop.effective.currency);
-    const text = [`Read ${count} from ${path}.`, ...toyListReadingLines(reading)].join('\n');
+    const text = [`Read ${count} from ${path}.`, ...toyListReadingLines(list.reading)].join('\n');
     this.logger.log(text);
     await this.record({ usable: true, text });
     return list.toys;
@@ -51,8 +50,10 @@ export class ToysFile implements InitialStock {
 
   private async parse(): Promise<ParsedList> {
     try {
-      const options = optionsInSetting(this.settings.toysCsvOptions ?? '');
-      return await this.parser.parse(await this.bytes(), { encoding: this.settings.toysCsvEncoding, options });
+      const { toysCsvOptions = '', toysCsvEncoding: encoding } = this.settings;
+      const { currency } = this.shop.effective;
+      const options = optionsInSetting(toysCsvOptions);
+      return await this.parser.parse(await this.bytes(), { encoding, options, currency });
     } catch (error) {
       if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
       throw error;

@@ -2,6 +2,7 @@ import { createHook } from 'node:async_hooks';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { firstImportFile, toyListBytesMax, type ToyListReading } from '@toystore/contracts';
@@ -10,7 +11,7 @@ import { CatalogApp } from '../testing/catalog-app.js';
 import { longToyList } from '../testing/long-toy-list.js';
 
 const list = 'Name,Stock,Depot stock,Price,SKU\nTop,3,4,2 €,T\n';
-const bothStocks = { TOYS_CSV_OPTIONS: '--column "quantity=*stock"' };
+const bothStocks = { CURRENCY: 'EUR', TOYS_CSV_OPTIONS: '--column "quantity=*stock"' };
 let folder: string;
 let store: MemoryLogStore;
 let catalog: CatalogApp | undefined;
@@ -50,7 +51,7 @@ describe('a toy list (CSV) with an ambiguous column that may be a second stock c
   it('is ignored on a restart once the catalog has loaded its toys, so even invalid TOYS_CSV_OPTIONS do not fail that restart', async () => {
     await start(bothStocks);
 
-    const app = await start({ TOYS_CSV_OPTIONS: '--unknown' });
+    const app = await start({ ...bothStocks, TOYS_CSV_OPTIONS: '--unknown' });
 
     expect(await app.quantityOf('Top')).toBe(7);
   });
@@ -76,25 +77,60 @@ describe('a toy list (CSV) with an ambiguous column that may be a second stock c
 });
 
 describe('the currency of the prices in a toy list (CSV)', () => {
-  it('causes a warning at the catalog’s first start if it differs from the store’s currency', async () => {
-    await start(bothStocks);
+  it('fails the catalog’s first start until CURRENCY is that currency', async () => {
+    await expect(start({ ...bothStocks, CURRENCY: '' })).rejects.toThrow(/prices in EUR: .* USD[^]*CURRENCY=EUR/);
+    const app = await start(bothStocks);
 
-    expect(await savedReport()).toMatchObject({ text: expect.stringMatching(/Warning: .* as USD.* CURRENCY=EUR/) });
+    expect(await app.quantityOf('Top')).toBe(7);
   });
 
-  it('is compared with the shop’s currency, which the import report mentions only if the two differ', async () => {
-    const app = await start({ ...bothStocks, CURRENCY: 'CAD' });
+  it.each(['EUR', 'JPY'])('never fails a first start in %s with the sample list', async (currency) => {
+    const sample = fileURLToPath(new URL('../../../../data/toys.csv', import.meta.url));
+
+    const app = await start({ CURRENCY: currency, TOYS_CSV: sample });
+
+    expect(await app.quantityOf('tux')).toBe(100);
+  });
+
+  it('causes only a warning if it is a shared sign that the store’s currency does not use', async () => {
+    const app = await start(bothStocks);
     const storeCurrencyFor = async (price: string) => {
       const { body } = await app.sendToys(`name,quantity,price\nDrum,1,${price}\n`, 'apply=false');
       return (body['reading'] as ToyListReading).storeCurrency;
     };
 
-    expect(await Promise.all(['2 €', '2 USD', '$2', '2'].map(storeCurrencyFor))).toEqual([
-      'CAD',
-      'CAD',
-      undefined,
-      undefined,
-    ]);
+    expect(await Promise.all(['$2', '2 €', '2'].map(storeCurrencyFor))).toEqual(['EUR', undefined, undefined]);
+  });
+});
+
+describe.each([
+  ['on the main thread', ''],
+  ['in a worker', '\n'.repeat(3_000)],
+])('a toy list that is parsed %s', (_, padding) => {
+  it.each([
+    ['another currency', 'name,quantity,price\nDrum,1,1500 JPY\n', /prices in JPY.*CURRENCY/],
+    ['an archived toy', 'name,quantity,price,status\nDrum,1,2,active\nTop,1,2,archived\n', /"Top".*toys remove/],
+  ])('stops a dry run and an import if it has %s', async (_what, rows, message) => {
+    const app = await start(bothStocks);
+
+    for (const query of ['apply=false', 'apply=true'])
+      expect(await app.sendToys(rows + padding, query)).toMatchObject({
+        status: 400,
+        body: { detail: expect.stringMatching(message) },
+      });
+    expect(await app.quantityOf('Drum')).toBeUndefined();
+  });
+
+  it.each([
+    [{ TOYS_CSV_OPTIONS: '--encoding windows-1252' }, 'N\xf5ia \x80', 'Nõia €'],
+    [{ TOYS_CSV_ENCODING: 'shift_jis' }, '\x82\xb1\x82\xdc', 'こま'],
+  ])('in a code page fails the first start without %j', async (env, bytes, name) => {
+    await writeFile(join(folder, 'toys.csv'), `name,quantity,price\n${bytes},3,2\n${padding}`, 'latin1');
+
+    await expect(start({})).rejects.toThrow(/line 2 .*"CSV UTF-8".*--encoding[^]*TOYS_CSV_OPTIONS/);
+    const app = await start(env);
+
+    expect(await app.quantityOf(encodeURIComponent(name))).toBe(3);
   });
 });
 

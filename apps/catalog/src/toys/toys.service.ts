@@ -9,7 +9,7 @@ import {
   StoredSettings,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
-import { comparedWithStore, type ParsedList, problemLines, withWarnings } from '@toystore/toy-list';
+import { type ParsedList, problemLines, withWarnings } from '@toystore/toy-list';
 import { catalogCsv } from '../projection/catalog-csv.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { notLeader, requireEpoch, toRetryableProblem } from '../stock/stock-problems.js';
@@ -67,7 +67,7 @@ export class ToysService {
       ...(updated && { updated: updated.length }),
       unchanged,
       unlisted,
-      reading: comparedWithStore(withWarnings(list.reading, list.toys, namesBefore), this.settings.effective.currency),
+      reading: withWarnings(list.reading, list.toys, namesBefore),
     };
   }
 
@@ -77,7 +77,7 @@ export class ToysService {
     if (body.length > toyListBytesMax)
       throw invalidList(`it has ${body.length} bytes, and a toy list may have at most ${toyListBytesMax}`);
     const existing = new Map(this.machine.ledger.list().map(({ name, priceCents }) => [name, priceCents]));
-    const list = await this.parser.parse(body, { options, existing });
+    const list = await this.parser.parse(body, { options, existing, currency: this.settings.effective.currency });
     if (list.kind === 'valid') return list;
     const lines = problemLines(list, 'Choose an option for each problem and add it to the command.');
     throw invalidList(`\n${lines.join('\n')}`);

@@ -89,7 +89,11 @@ export class ToyListReading {
   @TextProperty({ lengthMax: 20, optional: true, description: 'set instead of currency for a sign such as $ or kr' })
   currencySign?: string;
 
-  @TextProperty({ lengthMax: 3, optional: true, description: "the store's currency, if the list has another one" })
+  @TextProperty({
+    lengthMax: 3,
+    optional: true,
+    description: "the store's currency, if it does not use the list's sign",
+  })
   storeCurrency?: string;
 
   @ListProperty(ListWarning, { countMax: 20, optional: true, description: 'absent if there are none' })

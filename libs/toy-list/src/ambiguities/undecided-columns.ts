@@ -34,6 +34,9 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
     const isSame = (cell: string, text: string): boolean => cell === text || nothing.test(cell);
     return further.length === 0 && sold.every((row) => isSame(inheritedCell(row, offset), inheritedCell(row, other)));
   };
+  const [priceSign] = sold.flatMap(
+    (row) => readPriceCell(inheritedCell(row, roles.get('price')?.[0] ?? -1))?.currency ?? [],
+  );
   // A role that the first choice of one column takes is not offered for a later column.
   const assigned = new Set(columns.assigned);
   return header.words.flatMap((word, offset) => {
@@ -53,7 +56,7 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
       const where = `the status column ${header.quoted(offset)} has values of unknown meaning (${samples(unknown)}) on ${linesOf(rows.map(({ row }) => row))}`;
       return [{ where, wanted: decisions.status, choices: statusAlternatives(column, columns) }];
     }
-    const likeness = likenessOf(column, columns);
+    const likeness = likenessOf(column, columns, priceSign);
     // An extra column with the same values as the price column can be ignored. One that equals the stock column cannot,
     // because it may be the stock of a second warehouse.
     if (likeness === undefined || (likeness === 'price' && !changesPrice(word) && repeats(offset, 'price'))) return [];
@@ -66,7 +69,7 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
 
 const changesPrice = (word: string): boolean => discountHeader.test(word) || word.includes('surcharge');
 
-function likenessOf({ word, cells }: Column, columns: ToyColumns): Likeness | undefined {
+function likenessOf({ word, cells }: Column, columns: ToyColumns, priceSign: string | undefined): Likeness | undefined {
   const filled = cells.filter((cell) => cell !== '');
   if (filled.length === 0) return undefined;
   const isExempt = isHarmless(word, columns);
@@ -93,7 +96,7 @@ function likenessOf({ word, cells }: Column, columns: ToyColumns): Likeness | un
   // A stock column with words such as "sold out" also decides what is for sale.
   if (byHeader === 'quantity' && filled.length > 1 && filled.length <= statusValuesMax) return 'status';
   const sample = filled.slice(0, sampleMax);
-  const amounts = sample.filter(isAmount);
+  const amounts = sample.filter((cell) => isAmount(cell) && !isLabel(cell, priceSign));
   // Half of the cells being numbers is enough, because hand-made sheets mix in cells such as "n/a".
   return amounts.length * 2 >= sample.length ? numericLikeness(amounts) : undefined;
 }
@@ -130,6 +133,12 @@ function isAmount(cell: string): boolean {
   const amount = readPriceCell(cell.replace(/^[-+]| ?%$/g, ''))?.amount;
   // In a column of unknown meaning, a cell such as 2E-3 is a code or a measurement.
   return amount !== undefined && !/E-/i.test(amount) && readNumber(amount).kind !== 'none';
+}
+
+/** A cell such as `R1` or `RM 12` names a shelf or a model, unless the prices of the list have that sign. */
+function isLabel(cell: string, priceSign: string | undefined): boolean {
+  const letters = /^([A-Z]{1,2}|[a-z]) ?\d+$/.exec(cell)?.[1];
+  return letters !== undefined && letters !== priceSign;
 }
 
 const ignored = 'or ignored with --ignore "COLUMN"';

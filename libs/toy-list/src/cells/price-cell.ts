@@ -1,9 +1,12 @@
-/** Currency signs and abbreviations other than ISO 4217 codes. */
-const signs = /^(?:\p{Sc}|[A-Z]{1,2}\$|kr\.?|zł|Kč|Ft|Fr\.?|lei|лв\.?|руб\.?|円|元|euros?)$/iu;
-const codes: ReadonlySet<string> = new Set(Intl.supportedValuesOf('currency'));
-const withUnit = /^([^\d\s.,'-]+\.?)?\s*([\d].*?)\s*([^\d\s.,'’]+\.?)?$/u;
-/** Matches the dash that replaces the decimals in a whole amount, as in `25,-` or `25.–`. */
-const noDecimals = /[.,][-–—]+$/u;
+import { isCurrency, isCurrencyCode } from './currency-signs.js';
+
+const withUnit = /^([^\d\s.,'-][^\d\s,'-]*)?\s*(\d.*?)\s*([^\d\s.,'’][^\d\s,'’]*)?$/u;
+/** Matches the dash that replaces the decimals in a whole amount, as in `25,-`, `25.–` or `Rs. 250/-`. */
+const noDecimals = /[.,/][-–—]+$/u;
+/** Spreadsheets put these invisible characters around a sign in Hebrew or Arabic script. */
+const directionMarks = /[\u061c\u200e\u200f]/g;
+/** Amounts in rupees have groups of two digits above the thousands, as in `1,25,000`. */
+const indianGroups = /^[1-9]\d?(?:,\d\d)+,\d{3}(?=\.|$)/;
 
 /**
  * The maximum length of a price cell. Real prices are shorter, and the price regexes take quadratic time on long text.
@@ -22,55 +25,42 @@ export interface PriceCell {
  */
 export function readPriceCell(cell: string): PriceCell | undefined {
   if (cell.length > cellLengthMax) return undefined;
-  const match = withUnit.exec(cell.normalize('NFKC').replace(noDecimals, ''));
+  const match = withUnit.exec(cell.normalize('NFKC').replace(directionMarks, '').replace(noDecimals, ''));
   if (match === null) return undefined;
   const [, before, amount = '', behind] = match;
-  if (before !== undefined && behind !== undefined) return undefined;
   const currency = before ?? behind;
-  return currency === undefined || isCurrency(currency) ? { amount, currency } : undefined;
+  if (currency === undefined) return { amount, currency };
+  // The rand's R precedes its amount. After a number, a single Latin letter is a unit.
+  if (!isCurrency(currency) || (behind !== undefined && (before !== undefined || isLetter(behind)))) return undefined;
+  return { amount: amount.replace(indianGroups, (digits) => digits.replaceAll(',', '')), currency };
 }
 
-function isCurrency(text: string): boolean {
-  return signs.test(text) || codes.has(text.toUpperCase());
-}
-
-/** The signs that stand for exactly one currency. `$`, `¥` and `kr` do not. */
-const codeOfSign: ReadonlyMap<string, string> = new Map(
-  '€=EUR euro=EUR euros=EUR £=GBP 円=JPY zł=PLN zl=PLN kč=CZK ft=HUF lei=RON ₹=INR ₩=KRW ₺=TRY ₴=UAH ₪=ILS ₽=RUB us$=USD r$=BRL a$=AUD au$=AUD ca$=CAD nz$=NZD hk$=HKD'
-    .split(' ')
-    .map((pair) => pair.split('=') as [string, string]),
-);
-
-/** Returns the ISO 4217 code for text such as `€` or `EUR`, or undefined for an ambiguous sign such as `$`. */
-export function currencyCodeOf(text: string): string | undefined {
-  return codes.has(text.toUpperCase()) ? text.toUpperCase() : codeOfSign.get(text.toLowerCase());
+function isLetter(text: string): boolean {
+  return /^[a-z]$/i.test(text);
 }
 
 const headerUnit = /(?: in | en | ?[([]| )([^ ()[\]]{1,4})[)\]]?$/;
+/** Currency codes that are also common words: in "Price [Top]", "Top" names a shop, not the Tongan currency. */
+const commonWord = /^(?:all|top|cup|try|pen|mad|bob|gel|sos)$/;
 
 /** Returns the currency at the end of a normalized header such as `price (eur)` or `preis in €`. */
-export function currencyInHeader(word: string): string | undefined {
+function finalCurrency(word: string): string | undefined {
   const unit = headerUnit.exec(word)?.[1];
-  if (unit === undefined || !(isCurrency(unit) || codeOfSign.has(unit))) return undefined;
-  // Ignore currency codes that are also common words: in "Price [Top]", "Top" names a shop, not the Tongan currency.
-  return /^(?:all|top|cup|try|pen|mad|bob|gel|sos)$/.test(unit) ? undefined : unit;
+  return unit !== undefined && isCurrency(unit) && !isLetter(unit) && !commonWord.test(unit) ? unit : undefined;
 }
 
 export function withoutCurrency(word: string): string {
-  return currencyInHeader(word) === undefined ? word : word.replace(headerUnit, '');
+  return finalCurrency(word) === undefined ? word : word.replace(headerUnit, '');
 }
 
-const localSigns = new Map<string, string | undefined>();
-
-/** Compares two currencies, each an ISO code or an ambiguous sign. `$` matches USD and CAD, but not EUR. */
-export function isSameCurrency(a: string, b: string): boolean {
-  return a === b || localSignOf(a) === b || localSignOf(b) === a;
-}
-
-function localSignOf(currency: string): string | undefined {
-  if (codes.has(currency) && !localSigns.has(currency)) {
-    const format = new Intl.NumberFormat('en', { style: 'currency', currency, currencyDisplay: 'narrowSymbol' });
-    localSigns.set(currency, format.formatToParts(1).find(({ type }) => type === 'currency')?.value);
-  }
-  return localSigns.get(currency);
+/**
+ * Returns the currency that a header names: at its end, or anywhere as a symbol or as a code in capitals, as in
+ * `EUR price` or `Price (€, net)`.
+ *
+ * @param word the normalized form of `cell`
+ */
+export function currencyInHeader(cell: string, word: string): string | undefined {
+  const isCode = (part: string): boolean => isCurrencyCode(part) && !/^(?:ALL|TOP|CUP|BOB|SOS)$/.test(part);
+  const parts = cell.match(/(?<!\p{L})[A-Z]{1,3}\p{Sc}|\p{Sc}|\p{L}+/gu) ?? [];
+  return finalCurrency(word) ?? parts.find((part) => isCode(part) || (/\p{Sc}/u.test(part) && isCurrency(part)));
 }

@@ -1,5 +1,4 @@
 import { type RowRemark, type ToyListReading, toyListRowsReportedMax } from '@toystore/contracts';
-import { currencyCodeOf } from '../cells/price-cell.js';
 import { roleName } from '../table/list-options.js';
 import type { Role, ToyColumns } from '../table/toy-columns.js';
 
@@ -14,11 +13,10 @@ const reportedAs: Partial<Record<Role, string>> = {
 interface Findings {
   readonly skipped: readonly RowRemark[];
   readonly adjusted?: readonly RowRemark[];
-  readonly currency?: string | undefined;
 }
 
 /** Reports how a list was read. Every column with a header appears as either used or ignored. */
-export function listReading(columns: ToyColumns, { skipped, adjusted = [], currency }: Findings): ToyListReading {
+export function listReading(columns: ToyColumns, { skipped, adjusted = [] }: Findings): ToyListReading {
   const { header, roles, only, skip } = columns;
   const usesOf = (offset: number): readonly string[] => [
     ...[...roles].flatMap(([role, offsets]) => (offsets.includes(offset) ? [reportedAs[role] ?? roleName(role)] : [])),
@@ -29,7 +27,6 @@ export function listReading(columns: ToyColumns, { skipped, adjusted = [], curre
     number: offset + 1,
     name: header.label(offset),
   });
-  const code = currency === undefined ? undefined : currencyCodeOf(currency);
   return {
     columnsUsed: all.flatMap(({ offset, uses }) =>
       uses.length > 0 ? [{ ...column(offset), as: uses.join(', ') }] : [],
@@ -41,6 +38,5 @@ export function listReading(columns: ToyColumns, { skipped, adjusted = [], curre
     skippedCount: skipped.length,
     adjusted: adjusted.slice(0, toyListRowsReportedMax),
     adjustedCount: adjusted.length,
-    ...(code === undefined ? currency !== undefined && { currencySign: currency } : { currency: code }),
   };
 }

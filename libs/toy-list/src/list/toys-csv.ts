@@ -4,6 +4,7 @@ import type { ExistingToys } from '../rows/list-names.js';
 import { describeUnused } from '../table/column-candidates.js';
 import { type GivenOptions, type ListOptions, readListOptions } from '../table/list-options.js';
 import { contestedNames, pricesSetToCost, renamedToys, withdrawnToys } from './catalog-conflicts.js';
+import { checkCurrency } from './list-currency.js';
 import { listReading } from './list-reading.js';
 import { withWarnings } from './list-warnings.js';
 import { excludedRowChoices, otherColumnChoices } from '../ambiguities/nothing-to-sell.js';
@@ -37,11 +38,13 @@ interface ValidList {
 export type ParsedList = ValidList | InvalidList;
 
 interface ParseOptions {
-  /** The encoding of the bytes, unless the options name one. By default it is detected. */
+  /** The encoding of the bytes, unless a byte-order mark or the options name one. The default is UTF-8. */
   readonly encoding?: string | undefined;
   readonly options?: GivenOptions;
   /** The catalog that the list is for. By default, it is empty. */
   readonly existing?: ExistingToys;
+  /** The ISO 4217 code of the store's currency. Without it, a list may be in any currency. */
+  readonly currency?: string | undefined;
 }
 
 const problemsMax = 25;
@@ -56,19 +59,24 @@ const rowsMax = 5 * productsMax;
  */
 export function parseToys(
   list: Uint8Array | string,
-  { encoding, options = {}, existing = new Map() }: ParseOptions = {},
+  { encoding, options = {}, existing = new Map(), currency }: ParseOptions = {},
 ): ParsedList {
   try {
     const text =
       typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, options.encoding?.at(-1) ?? encoding);
-    return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options), existing);
+    return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options), existing, currency);
   } catch (error) {
     if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
     throw error;
   }
 }
 
-function readToys(text: string, options: ListOptions, existing: ExistingToys): ParsedList {
+function readToys(
+  text: string,
+  options: ListOptions,
+  existing: ExistingToys,
+  storeCurrency: string | undefined,
+): ParsedList {
   const { header, rows, above } = findToyTable(text, rowsMax, options);
   const columns = assignColumns(header, rows, options);
   const selection = selectRows(rows, columns);
@@ -100,11 +108,12 @@ function readToys(text: string, options: ListOptions, existing: ExistingToys): P
   if (undecided.length > 0)
     return { kind: 'invalid', problems: shortened(undecided), reading: listReading(columns, { skipped }) };
 
-  const figures = new ToyFigures(selection.sold, columns, options);
+  const figures = new ToyFigures(selection.sold, columns, options, storeCurrency);
+  const currency = checkCurrency(figures.currency, storeCurrency);
   const context = { columns, figures, options, existing };
   const { toys, problems, ...read } = readToyRows(selection, context);
-  const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted, currency: figures.currency };
-  const reading = listReading(columns, findings);
+  const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted };
+  const reading = { ...listReading(columns, findings), ...currency };
   if (toys.length === 0) return { kind: 'invalid', problems: shortened(whyNoToys(selection, context)), reading };
   const canSkip = !problems.some(({ choices = [] }) => choices.some((choice) => choice.revealsVariants));
   if (problems.length > 0)

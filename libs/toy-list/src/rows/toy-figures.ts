@@ -4,7 +4,8 @@ import { percentHeader } from '../table/column-words.js';
 import { type Decimal, type DecimalMark, readNumber, settle } from '../cells/decimal-number.js';
 import { folded } from '../cells/folded.js';
 import type { ListOptions } from '../table/list-options.js';
-import { currencyCodeOf, currencyInHeader, isSameCurrency, readPriceCell } from '../cells/price-cell.js';
+import { currencyOf, isCurrencyCode, isSameCurrency } from '../cells/currency-signs.js';
+import { currencyInHeader, readPriceCell } from '../cells/price-cell.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import { flagOf } from '../table/status-words.js';
 import { cellOf, cellsOf, type Role, type ToyColumns } from '../table/toy-columns.js';
@@ -33,7 +34,7 @@ export class ToyFigures {
   /** The currency of the list: its ISO 4217 code if that is certain, or else its sign. */
   readonly currency: string | undefined;
   private readonly mark: DecimalMark | undefined;
-  private readonly headerCurrency: string | undefined;
+  private readonly headerCurrencies: ReadonlyMap<Role, string | undefined>;
   /** Whether the stock column has no number, while an unused column could be the stock. */
   private readonly mayHaveOtherStock: boolean;
 
@@ -41,10 +42,13 @@ export class ToyFigures {
     rows: readonly ProductRow[],
     private readonly columns: ToyColumns,
     private readonly options: ListOptions,
+    private readonly storeCurrency: string | undefined,
   ) {
-    this.headerCurrency = currencyInHeader(columns.header.words[columns.roles.get('price')?.[0] ?? -1] ?? '');
-    const first = rows.find((row) => this.currenciesOf(row).length > 0);
-    this.currency = first && this.currenciesOf(first)[0];
+    const { header, roles } = columns;
+    const inHeader = (offset = -1): string | undefined =>
+      currencyInHeader(header.label(offset), header.words[offset] ?? '');
+    this.headerCurrencies = new Map(priceRoles.map((role) => [role, inHeader(roles.get(role)?.[0])]));
+    this.currency = this.mainCurrency(rows);
     const hasNoDecimals = ['JPY', 'KRW', '¥'].includes(this.currency ?? '');
     const hasCounts = rows.some(({ row }) => /\p{N}/u.test(cellsOf(row, columns, 'quantity').join()));
     const used = [...columns.roles.values()].flat();
@@ -91,7 +95,7 @@ export class ToyFigures {
     const regular = this.inherited(each, 'price');
     const other = this.currenciesOf(each).find((currency) => !isSameCurrency(currency, this.currency ?? ''));
     if (other !== undefined)
-      return wrong(each, 'price', regular, `in ${this.currency}, not ${quoted(other)}: the store has one currency`);
+      return wrong(each, 'price', regular, `in ${this.currency}, not ${quoted(other)}: the store has one CURRENCY`);
     // A variant with a price of its own does not inherit the sale price of its product.
     const rows = cellOf(each.row, this.columns, 'price') === '' ? [each.row, ...each.ancestors] : [each.row];
     const isOnSale = flagOf(folded(this.inherited(each, 'on-sale'))) !== false;
@@ -188,10 +192,28 @@ export class ToyFigures {
     return proven.size === 1 ? [...proven][0] : undefined;
   }
 
+  /**
+   * Returns the store's currency if a row has it, or else the first one in the list. A code takes the place of a sign
+   * that it uses, so that `$` does not hide a later `CAD`. A row in any other currency is invalid.
+   */
+  private mainCurrency(rows: readonly ProductRow[]): string | undefined {
+    const listed = [...new Set(rows.flatMap((row) => this.currenciesOf(row)))];
+    const [first = ''] = listed;
+    return (
+      listed.find((each) => each === this.storeCurrency) ??
+      listed.find((each) => isCurrencyCode(each) && isSameCurrency(each, first)) ??
+      listed[0]
+    );
+  }
+
   private currenciesOf(each: ProductRow): readonly string[] {
-    const inCells = priceRoles.map((role) => readPriceCell(this.inherited(each, role))?.currency);
-    return [this.inherited(each, 'currency').slice(0, 20), this.headerCurrency, ...inCells].flatMap((text) =>
-      text === undefined || text === '' ? [] : [currencyCodeOf(text) ?? text],
+    const inColumns = priceRoles.flatMap((role) => {
+      const cell = this.inherited(each, role);
+      if (cell === '' && role !== 'price') return [];
+      return [this.headerCurrencies.get(role), readPriceCell(cell)?.currency];
+    });
+    return [this.inherited(each, 'currency').slice(0, 20), ...inColumns].flatMap((text) =>
+      text === undefined || text === '' ? [] : [currencyOf(text, this.storeCurrency)],
     );
   }
 
