@@ -82,6 +82,19 @@ describe('the public API', () => {
     ]);
   }, 30_000);
 
+  it.each([
+    ['/docs/', '/docs'],
+    ['/docs/?a=b/c', '/docs?a=b/c'],
+    ['/lab/', '/lab'],
+  ])('redirects %s to the page at %s, also under the path prefix of a proxy', async (path, target) => {
+    const { status, headers } = await fetch(`${url}${path}`, { redirect: 'manual' });
+    const page = await fetch(`${url}${path}`);
+
+    expect(status).toBe(308);
+    expect(new URL(String(headers.get('location')), `${url}/shop${path}`).href).toBe(`${url}/shop${target}`);
+    expect([page.url, page.headers.get('content-type')]).toEqual([`${url}${target}`, expect.stringContaining('html')]);
+  });
+
   const badBodies: [string, string, number][] = [
     ['malformed JSON', '{"name":', 400],
     ['an unknown property', '{"name":"fox","quantity":1,"price":0}', 400],

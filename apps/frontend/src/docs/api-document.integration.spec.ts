@@ -271,13 +271,3 @@ describe('the frontend’s OpenAPI document', () => {
     });
   });
 });
-
-describe('the API page', () => {
-  it.each(['', '/shop'])('is reached from /docs/ by a redirect that keeps the path prefix %j', async (prefix) => {
-    const { statusCode, headers } = await application.inject('/docs/');
-
-    expect(statusCode).toBe(308);
-    expect(new URL(String(headers.location), `http://store.invalid${prefix}/docs/`).pathname).toBe(`${prefix}/docs`);
-    expect((await application.inject('/docs')).body).toContain('<title>Toy Store API</title>');
-  });
-});

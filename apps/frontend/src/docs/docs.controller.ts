@@ -2,7 +2,7 @@ import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
 import { ProblemError } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { sendStaticFile } from '@toystore/service/pages';
+import { redirectFromTrailingSlash, sendStaticFile } from '@toystore/service/pages';
 import { ApiDocument } from './api-document.js';
 import { DocsFiles } from './docs-files.js';
 
@@ -24,14 +24,12 @@ export class DocsController {
 
   @Get()
   async page(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    await this.send('index.html', request, reply);
+    if (!redirectFromTrailingSlash(request, reply)) await this.send('index.html', request, reply);
   }
 
   @Get(':file')
   async file(@Param('file') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    // The page's links are relative to `/docs`. The redirect is relative too, so that it keeps a proxy's path prefix.
-    if (name === '') await reply.redirect('../docs', 308);
-    else await this.send(name, request, reply);
+    await this.send(name, request, reply);
   }
 
   private async send(name: string, request: FastifyRequest, reply: FastifyReply): Promise<void> {

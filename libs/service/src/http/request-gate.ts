@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { type ProblemCode, problemDetails } from '@toystore/contracts';
 
+import { markTrailingSlash } from '../pages/trailing-slash.js';
 import { isHost, plainTarget } from './request-target.js';
 
 /** The limits that are checked before routing. */
@@ -54,12 +55,16 @@ export function rejectAtGate(
   if (kind === 'internal') return target.charCodeAt(0) === slash ? undefined : notOriginForm;
   const plain = plainTarget(target);
   if (plain === undefined) return notOriginForm;
-  if (plain.path !== target) request.url = plain.path;
+  if (plain.path !== target) {
+    request.url = plain.path;
+    if (trailingSlash.test(target)) markTrailingSlash(request);
+  }
   if (plain.host !== undefined) request.headers.host = plain.host;
   return undefined;
 }
 
 const slash = 0x2f;
+const trailingSlash = /^[^?]*\/(?:\?|$)/;
 
 const notOriginForm: Rejection = { code: 'bad-request', detail: 'The request path must start with a slash.' };
 

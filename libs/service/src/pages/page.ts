@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { ProblemError } from '../problem/problem-error.js';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { readStaticFile, sendStaticFile, staticFile, type StaticFile, type StaticFiles } from './static-file.js';
+import { redirectFromTrailingSlash } from './trailing-slash.js';
 
 export interface PageOptions {
   /** Changes the markup of `index.html` when it is read. */
@@ -26,7 +27,7 @@ export class Page {
   }
 
   open(request: FastifyRequest, reply: FastifyReply): void {
-    this.sendFile('index.html', request, reply);
+    if (!redirectFromTrailingSlash(request, reply)) this.sendFile('index.html', request, reply);
   }
 
   /**
