@@ -6,6 +6,7 @@ import { UseGuards, UseInterceptors, UsePipes } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { callOnStream, jsonPost, PipelineProbe } from '@toystore/cluster/testing';
+import { keyedOrderOf, maxPricesOf, salesPerBatchMax } from '@toystore/contracts';
 import { AppModule } from '../app.module.js';
 import { CatalogApp } from '../testing/catalog-app.js';
 import { DebitsController } from './debits.controller.js';
@@ -101,6 +102,28 @@ it('the catalog returns the same responses over a persistent stream connection a
     expect(streamed).toEqual(await byHttp(url, body));
   }
   expect(await catalog.quantityOf('tux')).toBe(6);
+});
+
+it('the catalog checks the highest prices of the largest batch, over HTTP and over a stream', async () => {
+  const orders = Array.from({ length: salesPerBatchMax }, (_, offset) => ({
+    key: `k${offset}`,
+    fingerprint: '0123456789abcdef',
+    name: 'tux',
+    quantity: 1,
+    maxCostCents: offset === 0 ? 998 : Number.MAX_SAFE_INTEGER,
+  }));
+  const call = jsonPost('/sales', { ...bodies['/sales'], orders: orders.map(keyedOrderOf) });
+  const limited = (header: string) => ({ ...call, headers: { ...call.headers, 'max-prices': header } });
+
+  const streamed = await callOnStream(catalog.app, limited(maxPricesOf(orders).join()));
+  const repeated = await catalog.call(limited(maxPricesOf(orders).join()));
+  const incomplete = await catalog.call(limited('998'));
+
+  expect(JSON.parse(streamed.body.toString()).results.slice(0, 2)).toEqual([
+    { outcome: 'unknown_product', refusedPriceCents: 999 },
+    { outcome: 'sold', costCents: 999 },
+  ]);
+  expect([repeated.body, incomplete.statusCode]).toEqual([streamed.body.toString(), 400]);
 });
 
 it('the catalog reports the cost of a sale, also in the next session, to a caller without Log-Version', async () => {

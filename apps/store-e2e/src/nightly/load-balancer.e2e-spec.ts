@@ -10,7 +10,8 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { type ClusterView, type OrderView, parseDto, ProblemDetails } from '@toystore/contracts';
+import { type ClusterView, parseDto, ProblemDetails } from '@toystore/contracts';
+import { type AcknowledgedOrder, parseOrderRecords } from '@toystore/lab';
 import { metStall } from '../stalls.js';
 import { until } from '../store-under-test.js';
 import { Manual } from '../three-machines/manual.js';
@@ -280,16 +281,13 @@ if (!isPossible) console.warn('NO NGINX: the load balancer is not tested here. T
   it('has placed every acknowledged order once, no order twice, and no rejected order', async () => {
     const last = dataOf<{ order_number: number }>(await order()).order_number;
     const numbers = new Map<string | undefined, number[]>();
-    const unread = Array.from({ length: last + 1 }, (_, number) => number).values();
-    const readOrders = async (): Promise<void> => {
-      for (const number of unread) {
-        const { note } = dataOf<OrderView>(await send(`/orders/${number}`));
-        numbers.set(note, [...(numbers.get(note) ?? []), number]);
-      }
-    };
+    const csv = join(folder, `machine-${machines[0]}`, 'order', 'orders.csv');
+    const stored = async (): Promise<readonly AcknowledgedOrder[]> =>
+      parseOrderRecords(await readFile(csv, 'utf8'), csv);
 
-    await Promise.all(Array.from({ length: 8 }, readOrders));
+    await until('orders.csv has the last order', async () => (await stored()).length > last);
 
+    for (const { note, number } of await stored()) numbers.set(note, [...(numbers.get(note) ?? []), number]);
     const wrong = [...orders].filter(([note, reply]) => {
       const found = numbers.get(note) ?? [];
       if (reply.status === 200) return found.join() !== String(dataOf<{ order_number: number }>(reply).order_number);

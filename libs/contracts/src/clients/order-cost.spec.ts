@@ -37,6 +37,19 @@ describe('the cost of an order', () => {
     expect(JSON.parse(String(transport.calls[0]?.body))).toEqual(content);
   });
 
+  it.each([
+    [3 * 0.35, '1.05'],
+    [0, '0.00'],
+    [undefined, undefined],
+  ])('is limited to the cent by StoreClient, outside the body (maxCost: %s)', async (maxCost, header) => {
+    const transport = serving(() => ({ data: { order_number: 7 } }));
+
+    await new StoreClient(transport).placeOrder({ ...order, maxCost });
+
+    expect(transport.calls[0]?.headers[headerNames.maxCost]).toBe(header);
+    expect(JSON.parse(String(transport.calls[0]?.body))).toEqual(content);
+  });
+
   it('is always requested by OrderClient from an order replica', async () => {
     const placing = serving((acceptsCosts) => ({ order_number: 7, ...(acceptsCosts && { cost: 77.97 }) }));
     const finding = serving((acceptsCosts) => ({ number: 7, ...content, ...(acceptsCosts && { cost: 77.97 }) }));

@@ -4,6 +4,7 @@ import { Prng } from '../world/prng.js';
 import { allDirectedRuns, runAtPoint } from './directed/run-at-point.js';
 import { hostOption } from './host-option.js';
 import { orderFaultKinds } from './schedule/generate-order-faults.js';
+import { withLimits } from './schedule/generate-limits.js';
 import { generateOrderPlan } from './schedule/generate-order-plan.js';
 import { withRefusedBatches } from './schedule/generate-refused-batches.js';
 import { firstSeedWithSlowness } from './schedule/generate-slowness.js';
@@ -20,6 +21,7 @@ export const simulation: Simulation<OrderPlan> = {
   variants: {
     module: hostOption().description,
     prices: 'change all prices several times a second',
+    limits: 'let orders state their highest cost, while prices rise and fall',
     deliveries: 'book deliveries and breakage, with retries',
   },
   generate(seed, variant) {
@@ -36,6 +38,7 @@ export const simulation: Simulation<OrderPlan> = {
       return { ...simulation.generate(seed, 'intents'), group: { ...plan.group, tuning } };
     }
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
+    if (variant === 'limits') return withLimits(plan, new Prng(seed));
     if (variant === 'deliveries') return { ...plan, hasDeliveries: true };
     if (variant === 'refused batches') return withRefusedBatches(plan, new Prng(seed));
     if (variant === 'upgrade') return { ...plan, releases: { earlier: ['order-1'], upgradedByRestart: false } };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import type { MaxPrices } from '@toystore/contracts';
 import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { TakeSales } from './take-sales.js';
 
@@ -16,6 +17,8 @@ async function openSession({ takeSales }: ReturnType<typeof newCatalog>, term = 
   const { till } = opened;
   return {
     opened,
+    sellUpTo: (maxPrices: MaxPrices, orders: ReturnType<typeof order>[]) =>
+      takeSales.take({ term, till, first: 1, recordedThrough: 0, orders }, maxPrices),
     sell: (first: number, orders: ReturnType<typeof order>[], recordedThrough = 0) =>
       takeSales.take({ term, till, first, recordedThrough, orders }),
   };
@@ -33,6 +36,22 @@ describe('TakeSales (the catalog debits stock for batches of orders from the ord
     expect(first).toMatchObject({ kind: 'sold', outcomes: ['sold', 'insufficient_stock', 'unknown_product'] });
     expect(repeated).toMatchObject({ kind: 'sold', outcomes: ['sold', 'insufficient_stock', 'unknown_product'] });
     expect(catalog.machine.ledger.find('tux')).toMatchObject({ sold: 4, current: 1 });
+  });
+
+  it('refuses only the orders whose toy is too dear, and keeps each outcome if a resent batch is judged otherwise', async () => {
+    const catalog = newCatalog();
+    const { sellUpTo } = await openSession(catalog);
+    const batch = [order('a'), order('b'), order('c', 'fox'), order('d', 'ant')];
+    const results = [
+      { outcome: 'unknown_product', refusedPriceCents: 100 },
+      { outcome: 'sold', costCents: 200 },
+      { outcome: 'sold', costCents: 200 },
+      { outcome: 'unknown_product' },
+    ];
+
+    for (const maxPrices of [[99, 100, undefined, 0], [100, 99, 0, 0], []])
+      expect(await sellUpTo(maxPrices, batch)).toEqual(expect.objectContaining({ results }));
+    expect(catalog.machine.ledger.find('tux')).toMatchObject({ sold: 2 });
   });
 
   it('gives a new order leader the sales that are not yet in the order log, and rejects further batches from the old leader', async () => {

@@ -4,13 +4,16 @@ import {
   type DebitBatch,
   type DebitResult,
   emptySoldDigest,
+  headerNames,
   logVersionMax,
   logVersionMin,
+  parseMaxPrices,
   type SaleOutcome,
   type SalesBatch,
 } from '@toystore/contracts';
 import { type MemoryAnswer, MemoryTransport } from '@toystore/contracts/testing';
 import { SalesSessions } from '../../catalog/stock/sales-sessions.js';
+import { placeholderFor } from '../../price-refusal/price-refusal.js';
 
 /**
  * The points at which a test can inject a fault into a catalog call: before the call has any effect, or after it has
@@ -39,7 +42,9 @@ export class FakeCatalog {
         if (this.knownVersion < logVersionMin) return noSuchRoute;
         return this.serve(JSON.parse(String(call.body)) as { term: number }, () => this.openSession());
       case '/sales':
-        return this.serve(JSON.parse(String(call.body)) as SalesBatch, (batch) => this.sell(batch));
+        return this.serve(JSON.parse(String(call.body)) as SalesBatch, (batch) =>
+          this.sell(batch, call.headers[headerNames.maxPrices] as string | undefined),
+        );
       case '/log-version':
         if (this.knownVersion <= logVersionMin) return noSuchRoute;
         this.logVersion = (JSON.parse(String(call.body)) as { version: number }).version;
@@ -109,13 +114,17 @@ export class FakeCatalog {
     return { kind: 'answer', status: 200, json: this.sessions.open(this.opened) };
   }
 
-  private sell({ till, first, recordedThrough, orders }: SalesBatch): MemoryAnswer {
+  private sell({ till, first, recordedThrough, orders }: SalesBatch, limits: string | undefined): MemoryAnswer {
+    const maxPrices = parseMaxPrices(limits, orders.length);
     if (!this.sessions.takes({ till, first }))
       return { kind: 'answer', status: 409, json: { type: 'urn:toystore:problem:conflict' } };
     this.sessions.forgetThrough(recordedThrough);
     const results = orders.map((order, offset) => {
       const known = this.sessions.resultOf(first + offset);
       if (known !== undefined) return known;
+      const price = this.prices.get(order.name) ?? 0;
+      if (price > (maxPrices?.[offset] ?? Infinity))
+        return this.sessions.record({ ...placeholderFor(order, price), outcome: 'unknown_product' });
       const outcome = this.execute({
         intent: digestIdOfSale(first + offset),
         name: order.name,

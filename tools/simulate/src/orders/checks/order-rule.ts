@@ -11,6 +11,7 @@ export const orderRules = {
     'a read that begins after an acknowledged sale never returns the earlier stock, or a quantity that never existed',
   'Nothing Placed': 'if a shopper is told that nothing was placed, nothing was sold',
   'Acknowledged Stays': 'an acknowledged order can be read back, with the product and quantity that were ordered',
+  'Within Limit': 'an order is refused for its price if and only if its cost at the sale exceeds what it accepts',
   'Cost At Sale':
     'the cost of an order is price times quantity at the time of sale, in every response and on every replica',
   'Time Of Record':

@@ -42,6 +42,8 @@ export class Truth {
 
   /** The price of each product after the latest entry of the catalog's log, in cents. */
   private prices: ReadonlyMap<string, number> = new Map();
+  /** The prices when the catalog first decided about each order attempt (intent), by its id. */
+  private readonly pricesAtSale = new Map<number, ReadonlyMap<string, number>>();
   /** What each sale cost when the catalog first executed it, in cents, by the id of the order attempt (intent). */
   private readonly costs = new Map<number, number>();
   /** What each placed order cost, in cents, by order number. */
@@ -207,8 +209,12 @@ export class Truth {
       if (isNew) {
         this.intents.set(intent, order);
         this.intentOfKey.set(key, intent);
+        this.pricesAtSale.set(intent, this.prices);
       }
-      if (outcomes[offset] === 'sold') this.sold({ intent, name, quantity, sequence: index }, taken);
+      // The repeat of a sold order is a placeholder if the price has risen since. Its key shows that it is the same order.
+      const known = this.intents.get(intent);
+      const soldName = known?.key === key ? known.name : name;
+      if (outcomes[offset] === 'sold') this.sold({ intent, name: soldName, quantity, sequence: index }, taken);
       return isNew ? [order] : [];
     });
   }
@@ -238,6 +244,11 @@ export class Truth {
       if (stock !== undefined) return stock.get(name);
     }
     return undefined;
+  }
+
+  /** The price of a toy in cents when the catalog decided about the order with this key, in a sales session. */
+  priceAtSale(key: string, name: string): number | undefined {
+    return this.pricesAtSale.get(this.intentOfKey.get(key) ?? NaN)?.get(name);
   }
 
   /** The cost of a placed order according to the logs, in currency units instead of cents. */

@@ -15,6 +15,7 @@ const noNewSession: Edit = [
 
 const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 const deliverySource = 'docs/store/catalog.md#correcting-the-catalog';
+const limitSource = 'docs/internals/decisions.md#a-refusal-for-the-price-is-logged-as-a-placeholder';
 const costSource = 'docs/internals/decisions.md#costs-never-raise-the-log-version';
 
 /** Mutants of the usual order path: the catalog sells the stock, then one consensus round records the order. */
@@ -248,6 +249,36 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     likelySeed: 1,
     where: 'prices',
     edits: [[`${order}/ledger/unit-prices.js`, 'runs.push([number, priceCents]);', ';']],
+  },
+  {
+    name: 'limit compared during a price change',
+    description: 'An order is compared with the old price, and sold at the new one.',
+    rule: 'The catalog compares a limit only after every price change that it has proposed is applied.',
+    source: limitSource,
+    breaks: 'Within Limit',
+    likelySeed: 3,
+    where: 'limits',
+    edits: [[`${catalog}/prices/price-gate.js`, 'this.settledTerm = undefined;', '']],
+  },
+  {
+    name: 'price change overtakes a waiting sale',
+    description: 'A price changes between the barrier and the sale that has waited for it.',
+    rule: 'A price change waits until every earlier sale with a limit is proposed.',
+    source: limitSource,
+    breaks: 'Within Limit',
+    likelySeed: 29,
+    where: 'limits',
+    edits: [[`${catalog}/prices/price-gate.js`, 'this.queue.then(step)', 'step()']],
+  },
+  {
+    name: 'refusal recorded without its price',
+    description: 'A shopper is told that a toy does not exist, although it is only too dear.',
+    rule: 'The order log records the placeholder of an order that was refused for its price.',
+    source: limitSource,
+    breaks: 'Known Answers',
+    likelySeed: 1,
+    where: 'limits',
+    edits: [[`${order}/batching/pending-orders.js`, 'refusedPriceCents === undefined ?', 'true ?']],
   },
   {
     name: 'order dated by log time',

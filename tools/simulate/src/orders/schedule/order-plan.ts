@@ -18,6 +18,8 @@ export interface OrderPlan {
   readonly standBys?: StandByPlan | undefined;
   /** The interval at which the leading catalog changes all prices, in ms. Undefined: prices never change. */
   readonly repriceEveryMs?: number | undefined;
+  /** The interval at which the leading catalog raises or lowers a price, in ms, without waiting for the last change. */
+  readonly swingPricesEveryMs?: number | undefined;
   /** Whether an operator books deliveries and breakage during the faults. */
   readonly hasDeliveries?: boolean | undefined;
   /** Whether slowness is the only fault. The store then has its real timeouts, and no request may fail. */

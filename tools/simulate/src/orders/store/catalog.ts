@@ -41,6 +41,7 @@ import {
 } from '@toystore/domain/catalog';
 import type { LogVersion } from '@toystore/domain/upgrade';
 import { sendCall } from '../network/calls.js';
+import { swingingPrices } from '../schedule/generate-limits.js';
 import { GroupMember } from './group-member.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import { type Misdirected, misdirected } from './catalog-route.js';
@@ -178,6 +179,7 @@ export class Catalog extends GroupMember<Run> {
     };
     process.after(this.store.timing.restockIntervalMs, restockAgain);
     if (store.options.repriceEveryMs !== undefined) this.repriceEvery(store.options.repriceEveryMs);
+    if (store.options.swingPricesEveryMs !== undefined) this.swingPricesEvery(store.options.swingPricesEveryMs);
   }
 
   /** Handles `POST /debits`, which deducts stock for orders that are already in the order log. */
@@ -323,6 +325,25 @@ export class Catalog extends GroupMember<Run> {
         .list()
         .map(({ name, priceCents }) => ({ name, quantity: 0, priceCents: priceCents + 1 }));
       void this.orLater(() => run.importToys.import(products));
+    });
+  }
+
+  /** Periodically sets the price of a toy by an import or a correction, whose proposal often times out. */
+  private swingPricesEvery(intervalMs: number): void {
+    const { process, store, name: catalog } = this;
+    const { random } = process;
+    process.after(intervalMs, () => {
+      const { run } = this;
+      if (store.hasHealed) return;
+      this.swingPricesEvery(intervalMs);
+      if (run?.leadership.isServing !== true) return;
+      const toy = { name: random.pick(Object.keys(store.options.stock)), priceCents: random.pick(swingingPrices) };
+      const deadline = process.monotonicNow + random.pick([1, 1_000]);
+      void this.orLater<unknown>(() =>
+        random.chance(0.5)
+          ? run.importToys.import([{ ...toy, quantity: 0 }], deadline)
+          : run.correctToys.correct({ action: 'set', ...toy }, `${catalog}-${store.world.now}`, deadline),
+      );
     });
   }
 

@@ -1,10 +1,12 @@
 import { isSameContent, type OrderRequest } from '@toystore/contracts';
 import type { Freshness } from '../checks/freshness.js';
 import { checkCost } from '../checks/order-cost.js';
+import { checkLimit } from '../checks/order-limit.js';
 import { checkTime } from '../checks/order-time.js';
 import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Prng } from '../../world/prng.js';
+import { generateLimit } from '../schedule/generate-limits.js';
 import type { OrderPlan } from '../schedule/order-plan.js';
 import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
@@ -21,6 +23,8 @@ export interface OrderRecord {
   /** Whether every response so far guaranteed that this order was not placed. */
   nothingPlaced: boolean;
   walkedAway: boolean;
+  /** The highest cost that each request has accepted, in cents. */
+  readonly limits: number[];
 }
 
 type Habits = Omit<OrderPlan['shoppers'], 'wishes'>;
@@ -78,6 +82,7 @@ export class Shoppers {
       response: undefined,
       nothingPlaced: true,
       walkedAway: false,
+      limits: [],
     };
     this.records.push(record);
     const isDouble = this.random.chance(0.15);
@@ -148,7 +153,11 @@ export class Shoppers {
     for (;;) {
       const frontend = this.random.pick(this.store.frontends);
       try {
-        const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(request));
+        const sent = this.withLimit(record);
+        const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(sent));
+        checkLimit(this.store, request, { outcome, limits: record.limits });
+        if (outcome.kind === 'price_too_high')
+          return this.receive(record, { kind: 'refused', why: `${outcome.kind} at ${outcome.price}` });
         if (outcome.kind === 'placed') {
           const { orderNumber: number, cost, time } = outcome;
           this.receive(record, { kind: 'placed', number });
@@ -179,6 +188,14 @@ export class Shoppers {
       }
       await this.pause(this.random.between(20, 200));
     }
+  }
+
+  /** Returns the next request of an order. Some repeats of an order with a limit have another limit, or none. */
+  private withLimit({ request, limits }: OrderRecord): PlannedOrder {
+    const isChanged = request.maxCostCents !== undefined && limits.length > 0 && this.random.chance(0.5);
+    const sent = isChanged ? { ...request, maxCostCents: generateLimit(this.random, request.quantity) } : request;
+    limits.push(sent.maxCostCents ?? Infinity);
+    return sent;
   }
 
   /** Checks that the order really does not exist when a response guarantees that it was not placed. */
