@@ -2,12 +2,12 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageDamagedError, StoreInUseError } from '@quorumkit/leader';
 import { OfflineGroup, readStoppedMember, type StoppedMember } from '@quorumkit/leader/internal';
-import { ordersInCopy } from '@toystore/cluster/engine';
 import type { Reconciliation } from '@toystore/domain/recovery';
 import type { Environment } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
 import { csvCopies } from './csv-copies.js';
 import { exportError } from './export-error.js';
+import { ordersIn } from './later-orders.js';
 import { recordedSettings, settingsIn } from './recorded-settings.js';
 import { type SavedExport, saveExport } from './save-export.js';
 import type { MovedGroup } from './store-file.js';
@@ -81,11 +81,11 @@ export async function exportOffline(options: {
 /** Names each CSV copy that has more orders than the export, as that of a damaged log can. */
 async function missingOrders({ folders }: FoundMembers, { orders }: ReconciledStore): Promise<readonly string[]> {
   const problems: string[] = [];
-  for (const path of csvCopies('orders', folders)) {
-    const last = (await ordersInCopy(path)) - 1;
+  for (const folder of folders) {
+    const last = (await ordersIn([folder])) - 1;
     if (last >= orders)
       problems.push(
-        `ORDERS ARE MISSING: the CSV copy ${path} has the orders ${orders} to ${last}, which no intact log has. Save that file, and check whether a backup has more orders.`,
+        `ORDERS ARE MISSING: the CSV copy ${join(folder, 'orders.csv')} has the orders ${orders} to ${last}, which no intact log has. Save that file, and check whether a backup has more orders.`,
       );
   }
   return problems;

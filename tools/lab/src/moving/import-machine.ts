@@ -2,7 +2,7 @@ import { chown, mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promis
 import { join } from 'node:path';
 import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/leader';
 import { nodeFileOps } from '@quorumkit/leader/internal';
-import { type LogServer, storeEngine } from '@toystore/cluster/engine';
+import type { LogServer } from '@toystore/cluster/engine';
 import { ConfigError, currencyField, engineFields, type Environment, readConfig } from '@toystore/service';
 import { withVolumeAdvice } from '@toystore/service/launch';
 import type { ImportReport } from '../cli/moving-commands.js';
@@ -41,6 +41,7 @@ export async function importMachine(
     const report = { dataDir, orders: store.orders, products: store.products, ...store.settings };
     if (dryRun) return report;
     await mkdir(dataDir, { recursive: true });
+    const { storeEngine } = await import('@toystore/cluster/engine');
     const engine = await storeEngine(config);
     if (engine !== undefined) {
       if (replace) await requireSilentReplicas(settings);

@@ -1,11 +1,11 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ordersInCopy } from '@toystore/cluster/engine';
 import { counted } from '../counted.js';
 import { LabError } from '../lab-error.js';
 
 /** Returns the number of orders in the longest `orders.csv` of these members' folders. */
 export async function ordersIn(folders: readonly string[]): Promise<number> {
+  const { ordersInCopy } = await import('@toystore/cluster/engine');
   return Math.max(0, ...(await Promise.all(folders.map((folder) => ordersInCopy(join(folder, 'orders.csv'))))));
 }
 
