@@ -88,7 +88,7 @@ export class OrderForm {
     readonly soldOut: boolean;
     readonly isRemoved: boolean;
   }): void {
-    const blocker = isRemoved ? 'Removed' : !isReached ? 'Closed' : soldOut ? 'Sold out' : undefined;
+    const blocker = isRemoved ? 'Gone' : !isReached ? 'Closed' : soldOut ? 'Sold out' : undefined;
     // The button uses aria-disabled, because `disabled` would make it lose the focus.
     this.buy.setAttribute('aria-disabled', String(blocker !== undefined || !mayBuy(purchase)));
     this.buy.textContent = isOpen(purchase) && purchase.kind !== 'unanswered' ? 'Ordering…' : (blocker ?? 'Buy');

@@ -84,6 +84,7 @@ export class ToyCard {
   /** Shows that the store no longer lists the toy. */
   showRemoved(): void {
     this.isRemoved = true;
+    this.showOffer(undefined);
     this.element.dataset['stock'] = part<HTMLElement>(this.element, '.toy-stock').dataset['stock'] = 'none';
     this.text('.toy-stock-text', 'No longer sold');
     this.enable();
