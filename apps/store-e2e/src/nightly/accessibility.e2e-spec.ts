@@ -74,7 +74,7 @@ async function isOnPhoneScreen(elements: Locator): Promise<boolean> {
     await page.route('**/orders?*', (route) => route.abort());
     await page.getByRole('searchbox').fill('x');
     await page.getByRole('button', { name: 'Buy fox' }).click();
-    await page.locator('#unconfirmed button').waitFor();
+    await page.locator('#unconfirmed .again').waitFor();
     await page.getByRole('button', { name: 'Orders' }).click();
 
     expect(await seriousFindings(page)).toEqual([]);

@@ -55,7 +55,8 @@ const observe = `{
     let shelf: { name: string; price: number; quantity: number }[] | 'closed';
     let hasMore: boolean;
     const card = (name: string): Locator => page.locator(`[data-name="${name}"]`);
-    const toysNamed = (names: string[], quantity = 9) => names.map((name) => ({ name, price: 5, quantity }));
+    // The store rejects an order if the page has shown a price below the real one.
+    const toysNamed = (names: string[], quantity = 9) => names.map((name) => ({ name, price: 99, quantity }));
     /** Two requests are awaited, because the page sends the second only after it has shown the first response. */
     const refreshed = async (): Promise<void> => {
       for (let count = 0; count < 2; count++) await page.waitForRequest('**/products?page=*');

@@ -9,12 +9,8 @@ jest.setTimeout(240_000);
 
 const phone = { width: 360, height: 640 };
 const lastToy = 'Éléphant <b>(rosé)';
-/** Counts orders as the page sends them, so that a test need not wait to know that none was sent. */
-const countOrders = `{
-  const send = fetch;
-  window.sent = 0;
-  window.fetch = (path, init) => ((window.sent += init?.method === 'POST'), send(path, init));
-}`;
+/** Counts the presses that start an order, so that a test need not wait to know that none was sent. */
+const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
 
 (hasBrowser ? describe : describe.skip)('the storefront', () => {
   let sut: StoreUnderTest;
@@ -153,7 +149,7 @@ const countOrders = `{
     ['full', `Storage.prototype.setItem = () => { throw new Error('full'); }`],
     [
       'corrupt',
-      `sessionStorage['open-purchases'] = localStorage['receipt / a'] = '{'; localStorage['receipt / b'] = '[7]'`,
+      `sessionStorage['open-purchases'] = localStorage['receipt / a'] = '{'; localStorage['receipt / b'] = localStorage['open-purchase / b'] = '[7]'`,
     ],
   ])('sells and lists a toy when storage is %s', async (condition, script) => {
     await page.addInitScript(script);
@@ -163,6 +159,13 @@ const countOrders = `{
 
     await listed(1);
     expect(await page.getByText('cannot save the list').isVisible()).toBe(condition !== 'corrupt');
+  });
+
+  it('redirects /docs/ to the API documentation', async () => {
+    await page.goto(`${sut.store.url}/docs/`);
+
+    await page.getByText('/products/{name}').waitFor();
+    expect(page.url()).toBe(`${sut.store.url}/docs`);
   });
 
   describe('the time of an order', () => {
@@ -229,6 +232,21 @@ const countOrders = `{
       await page.getByRole('searchbox').press('Escape');
       await page.getByText('the first 1000 toys').waitFor();
       expect(await page.getByLabel('Quantity of tux').inputValue()).toBe('4');
+    });
+
+    it('gives the focus to the first new toy after "Show more toys", also in a search', async () => {
+      const focused = `[[...document.querySelectorAll('.toy')].indexOf(document.activeElement),
+        Math.abs(document.activeElement.getBoundingClientRect().top - innerHeight / 2) < innerHeight / 2 + 1]`;
+
+      await page.locator('#more-toys').press('Enter');
+
+      await page.getByText('the first 2000 toys').waitFor();
+      await page.locator('.toy:focus .buy').waitFor();
+      expect(await page.evaluate(focused)).toEqual([1_000, true]);
+      await page.getByRole('searchbox').fill('block');
+      await page.getByText('9989 toys found').waitFor();
+      await page.locator('#more-toys').press('Enter');
+      expect(await page.evaluate(focused)).toEqual([60, true]);
     });
 
     it('recovers a purchase from the last page that was in flight during a reload, and places it once', async () => {
