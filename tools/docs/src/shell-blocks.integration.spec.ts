@@ -15,6 +15,7 @@ const blocks = pages.flatMap((page) =>
 
 /** Files that a reader has, and that the manual reads or matches. In zsh, a wildcard without a match is an error. */
 const readersFiles = [
+  'data/var/order-1/orders.csv',
   'data/var/order-1/service.log',
   'docs/three-machines/store.env',
   'shop.toystore',
