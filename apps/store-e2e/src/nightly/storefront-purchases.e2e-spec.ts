@@ -241,6 +241,14 @@ const hourMs = 60 * 60 * 1000;
       }
     });
 
+    it('keeps the last prices, and sells nothing, while the request for the currency fails', async () => {
+      await context.route('**/store', (route) => route.abort());
+
+      await shows('Closed');
+
+      expect(await tab.card('tux').locator('.toy-price').innerText()).toBe('€46.99');
+    });
+
     it('shows no price and sells nothing while the store cannot report its currency', async () => {
       await context.route('**/store', (route) => route.fulfill({ status: 503 }));
 

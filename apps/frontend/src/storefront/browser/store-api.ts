@@ -56,14 +56,17 @@ export async function fetchShelf(pages: number): Promise<ShelfResult> {
     const hasMore = response.headers.get('link')?.includes('rel="next"') ?? false;
     if (hasMore && page < pages) continue;
     // The currency is read last, so that a new price never has an old currency.
-    const currency = await fetchCurrency();
+    const { currency, isUnknown } = await fetchCurrency();
+    if (currency === undefined && !isUnknown) return { kind: 'unreachable' };
     return { kind: 'products', products: products.map((product) => ({ ...product, currency })), currency, hasMore };
   }
 }
 
-async function fetchCurrency(): Promise<string | undefined> {
+/** Without a currency, `isUnknown` distinguishes a store that cannot know it from a request that failed. */
+async function fetchCurrency(): Promise<{ readonly currency: string | undefined; readonly isUnknown: boolean }> {
   const response = await send('store', { cache: 'no-cache' }, readTimeoutMs);
-  return response?.status === 200 ? (await jsonOf<Partial<StoreAnswer>>(response))?.data?.currency : undefined;
+  const body = response?.status === 200 ? await jsonOf<Partial<StoreAnswer>>(response) : undefined;
+  return { currency: body?.data?.currency, isUnknown: response?.status === 503 };
 }
 
 export async function fetchStoreTag(): Promise<string | undefined> {
@@ -83,7 +86,7 @@ export async function findOrder(number: string): Promise<LookupResult> {
 
 export async function placeOrder({ key, offer, ...order }: Purchase): Promise<PurchaseResult> {
   // `Max-Cost` has no currency, so the store cannot notice that the shopper saw another one.
-  const currency = await fetchCurrency();
+  const { currency } = await fetchCurrency();
   if (currency === undefined) return { kind: 'not_placed', why: 'unavailable', retryAfterMs: 1000 };
   // Without a price in this currency, the shopper has agreed to no cost. The store still returns an order that it has
   // already placed, and otherwise responds with its price.
