@@ -25,10 +25,13 @@ export type ComputedField = Exclude<keyof OrderView, keyof OrderContent | 'numbe
 /** The computed fields of an order. Any of them may be missing, because earlier releases did not record it. */
 export type ComputedFields = { readonly [Field in ComputedField]?: OrderView[Field] | undefined };
 
-/** The computed fields, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */
-const everyComputedField: Readonly<Record<ComputedField, true>> = { cost: true, time: true };
+/** What each computed field is, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */
+const descriptions: Readonly<Record<ComputedField, string>> = {
+  cost: 'the cost of the order',
+  time: 'the time of the order',
+};
 
-export const computedFields = Object.keys(everyComputedField) as readonly ComputedField[];
+export const computedFields = Object.keys(descriptions) as readonly ComputedField[];
 
 /** Copies the computed fields that an order has. */
 export function computedOf(order: ComputedFields): Pick<OrderView, ComputedField> {
