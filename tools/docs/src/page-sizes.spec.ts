@@ -12,7 +12,6 @@ const referenceWords: Readonly<Record<string, number>> = {
   'docs/internals/performance.md': 1_675,
   'docs/internals/protocols.md': 4_514,
   'docs/store/runbook.md': 1_919,
-  'docs/upgrading.md': 3_330,
 };
 
 /** The generated reference, the index and the page that forwards old links have no limit. */
