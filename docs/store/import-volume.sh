@@ -3,7 +3,6 @@
 # member's volume and settings, and its argument is the member's name, such as order-1. See containers.md.
 # With --dry-run after the name, it only checks that the member can be restored.
 # If it is interrupted, run it again before you start the member.
-# It calls the lab by its path, because the images of 0.9.0 and earlier have no `toystore` command.
 set -eu
 umask 077
 if [ -n "${ENGINE:-}" ]; then

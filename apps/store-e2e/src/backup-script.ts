@@ -14,9 +14,9 @@ export function backupScript(block: string, folder: string): string {
   return `set -e\numask 022\n${commands}`;
 }
 
-/** Returns the paths of the backups in `folder` whose names have this prefix, a date and a time. The oldest is first. */
-export function backupsIn(folder: string, prefix: 'shop' | 'upgrade'): readonly string[] {
-  const dated = new RegExp(`^${prefix}-\\d{4}-\\d\\d-\\d\\d-\\d{6}\\.toystore$`);
+/** Returns the paths of the backups in `folder` whose names have a date and a time. The oldest is first. */
+export function backupsIn(folder: string): readonly string[] {
+  const dated = /^shop-\d{4}-\d\d-\d\d-\d{6}\.toystore$/;
   return readdirSync(folder)
     .filter((name) => dated.test(name))
     .sort()

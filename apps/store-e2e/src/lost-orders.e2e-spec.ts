@@ -170,7 +170,7 @@ describe('a store on local disks', () => {
       await expect(backUp('head -c 300')).rejects.toThrow('cannot be imported');
       await backUp();
 
-      const files = backupsIn(folder, 'shop');
+      const files = backupsIn(folder);
       const texts = await Promise.all(files.map((file) => readFile(file, 'latin1')));
       expect(texts.map((text) => /"orders":(\d+)/.exec(text)?.[1])).toEqual(['1', '0']);
       expect(files.map(modeOf)).toEqual([0o600, 0o600]);

@@ -49,7 +49,7 @@ export const schema = {
   members: members('MEMBERS', { default: [] }),
   /** The [toy list](docs/store/catalog.md) with the initial stock. It is read only at the first start. */
   toysCsvPath: text('TOYS_CSV', { lengthMax: 4096, default: 'data/toys.csv', wanted: 'the path of a CSV file' }),
-  /** The encoding of `TOYS_CSV`, such as `windows-1252`. If it is not set, the encoding is detected. */
+  /** The encoding of `TOYS_CSV`, such as `windows-1252`. The default is UTF-8. A byte-order mark takes precedence. */
   toysCsvEncoding: optionalText('TOYS_CSV_ENCODING', { lengthMax: 64 }),
   /** The options of `lab toys import` for `TOYS_CSV`, written as on the command line. */
   toysCsvOptions: optionalText('TOYS_CSV_OPTIONS', { lengthMax: 4096 }),

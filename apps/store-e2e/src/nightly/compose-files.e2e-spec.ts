@@ -62,7 +62,7 @@ if (!hasCompose) console.warn('NO COMPOSE: its files are not tested here. conda-
     }
 
     it.each([
-      ['the defaults', false, {}, [], 'USD on'],
+      ['nowhere, if they are not set', false, {}, [], ' '],
       ['the shell', false, { CURRENCY: 'JPY', RESTOCK: 'off' }, [], 'JPY off'],
       ['the override in a new shell', true, {}, [], 'EUR off'],
       ['the override rather than the shell', true, shell, [], 'EUR off'],

@@ -13,8 +13,8 @@ import { canCreateNamespaces, MachineNetwork } from '../three-machines/network-n
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const address = '10.0.0.1';
 const client = ['node', 'apps/client/dist/main.js', '--no-out', '--requests', '20', '--prob', '0.5'];
-/** `current` is built from the checkout, `previous` lacks its `toystore` command, and `used` names one of the two. */
-const images = { current: 'localhost/current', previous: 'localhost/previous', used: 'docker.io/library/toystore' };
+/** `current` is built from the checkout, and `used` is the name that the manual gives it. */
+const images = { current: 'localhost/current', used: 'docker.io/library/toystore' };
 const shop = { currency: 'EUR', isRestocking: false };
 const toyList = 'name,quantity,price\nrobot,3,10.00\nunicorn,0,5.00\n';
 
@@ -38,11 +38,6 @@ if (!isPossible)
     network = await MachineNetwork.connect([address], '10.0.0.254');
     engine = await ContainerEngine.on(network, 1, folder);
     await engine.build(images.current, checkout);
-    const context = join(folder, 'previous');
-    await mkdir(context);
-    const recipe = `FROM ${images.current}\nUSER 0\nRUN rm /usr/local/bin/toystore\nUSER 10001:0\n`;
-    await writeFile(join(context, 'Dockerfile'), recipe);
-    await engine.podman('build', '--isolation=chroot', '--tag', images.previous, context);
     for (const name of ['docs', 'tools']) await symlink(join(checkout, name), join(folder, name));
     await writeFile(join(folder, 'toys.csv'), toyList);
   }, 1_200_000);
@@ -83,7 +78,7 @@ if (!isPossible)
     expect(await request(host, `/products/${name}`)).toMatchObject({ data: { quantity } });
   }
 
-  const latest = (prefix: 'shop' | 'upgrade'): string => backupsIn(folder, prefix).at(-1) ?? 'no backup';
+  const latest = (): string => backupsIn(folder).at(-1) ?? 'no backup';
 
   /** Checks that an export is valid and private, and resolves to its summary. */
   async function backupIn(path: string): Promise<{ orders: number }> {
@@ -101,13 +96,12 @@ if (!isPossible)
 
   /**
    * Follows the manual's procedure for a shop in euros without restocking: takes a backup, sells more, exports the
-   * stopped store, and returns to the backup, which fails until the loss is accepted. `restore` resolves to the output of `verify`, and `offline` has the
-   * settings that the export of the stopped store records.
+   * stopped store, and returns to the backup, which fails until the loss is accepted. `restore` resolves to the output of `verify`.
    */
   async function expectRestore(
     follow: Follow,
     restore: () => Promise<string>,
-    { host = '127.0.0.1', offline = shop as object } = {},
+    { host = '127.0.0.1' } = {},
   ): Promise<void> {
     const expectSavedStock = () =>
       Promise.all(
@@ -115,22 +109,22 @@ if (!isPossible)
       );
     await sell(host);
     await follow('backup');
-    const saved = await backupIn(latest('shop'));
+    const saved = await backupIn(latest());
     await sell(host);
     await follow('stop');
     await follow('export');
     expect(saved).toMatchObject(shop);
-    expect(await backupIn(join(folder, 'shop.toystore'))).toMatchObject({ ...offline, orders: saved.orders + 1 });
+    expect(await backupIn(join(folder, 'shop.toystore'))).toMatchObject({ ...shop, orders: saved.orders + 1 });
 
-    await copyFile(latest('shop'), join(folder, 'shop.toystore'));
+    await copyFile(latest(), join(folder, 'shop.toystore'));
     await expect(restore()).rejects.toThrow(/lacks 1 order[^]*\n {2}\/data\/(order[-\d]*\/)?orders\.csv/);
     await follow('accept-loss');
     expect(await restore()).toContain(`Every invariant holds: ${saved.orders} order`);
     await until('the store serves the saved stock', () => succeeds(expectSavedStock), 240_000);
     await untilSelling(() => sell(host));
     await follow('backup');
-    expect(await backupIn(latest('shop'))).toMatchObject(shop);
-    expect(backupsIn(folder, 'shop')).toHaveLength(2);
+    expect(await backupIn(latest())).toMatchObject(shop);
+    expect(backupsIn(folder)).toHaveLength(2);
   }
 
   describe('in one container', () => {
@@ -150,20 +144,19 @@ if (!isPossible)
       });
     }, 900_000);
 
-    it('is upgraded from an image without the toystore command, and keeps its orders and settings', async () => {
-      await use(images.previous);
+    it('is upgraded, and keeps its orders and settings', async () => {
+      await use(images.current);
       await engine.shell(/docker run .*/.exec(namedBlock('container-run'))?.[0] ?? '', folder);
       await open();
       await sell();
 
-      await follow('upgrade-backup');
+      await follow('backup');
       await follow('upgrade');
       await open();
 
       expect(await follow('upgrade-verify')).toContain('Every invariant holds: 1 order');
       await follow('backup');
-      for (const file of [latest('upgrade'), latest('shop')])
-        expect(await backupIn(file)).toMatchObject({ ...shop, orders: 1 });
+      for (const file of backupsIn(folder)) expect(await backupIn(file)).toMatchObject({ ...shop, orders: 1 });
     }, 900_000);
 
     it("rejects a folder of the host until it has the manual's owner", async () => {
@@ -236,10 +229,8 @@ if (!isPossible)
     });
 
     it('runs a shop whose toys can be managed, and whose containers can be killed, recreated and restored', async () => {
-      await addOverride();
-      const settings = (await follow('settings')).replaceAll(/['"]/g, '').match(/\w+: .*/g);
-      expect(settings).toEqual(Array(5).fill(['CURRENCY: EUR', 'RESTOCK: off']).flat());
-      await follow('run');
+      // Only the first start has the shop's settings.
+      await shell(`export CURRENCY=EUR RESTOCK=off\n${script('compose-run')}`);
       await untilSelling(sell);
       await shell('docker compose rm --stop --force order-1');
       await untilSelling(sell);
@@ -248,23 +239,22 @@ if (!isPossible)
       await shell('docker compose exec -T frontend toystore verify --wait 60000');
 
       await expectToysManaged(follow);
-      // The offline export runs on the host, which does not have the shop's settings.
-      await expectRestore(follow, () => follow('import').then(() => follow('start')), { offline: {} });
+      await expectRestore(follow, () => follow('import').then(() => follow('start')));
       await expect(follow('import')).rejects.toThrow('could still accept orders');
       await sell();
     }, 900_000);
 
     it('is upgraded from a new shell, and keeps the settings that the old shell gave it', async () => {
-      await use(images.previous);
+      await use(images.current);
       await shell('CURRENCY=EUR RESTOCK=off docker compose up --detach');
       await untilSelling(sell);
 
       expect(await follow('upgrade-settings')).toBe('EUR\noff\n');
       await addOverride();
-      await follow('upgrade-backup');
+      await follow('backup');
       const report = await follow('upgrade');
 
-      expect(report).toContain(`Every invariant holds: ${(await backupIn(latest('upgrade'))).orders} order`);
+      expect(report).toContain(`Every invariant holds: ${(await backupIn(latest())).orders} order`);
       expect(await follow('upgrade-settings')).toBe('EUR\noff\n');
     }, 900_000);
 
@@ -326,15 +316,16 @@ if (!isPossible)
     const shell = (commands: string) =>
       engine.shell(`${place(namedBlock('machines-compose'))}\n${commands}`, folder, [override]);
     const follow: Follow = (step) => shell(script(`machines-${step}`));
-    await use(images.previous);
+    await use(images.current);
     await shell('compose up --detach');
     await untilSelling(() => sell(address));
 
-    await follow('upgrade-backup');
+    await follow('backup');
     await follow('upgrade');
     await untilSelling(() => sell(address));
 
-    expect((await backupIn(latest('upgrade'))).orders).toBeGreaterThan(0);
+    expect((await backupIn(latest())).orders).toBeGreaterThan(0);
+    await rm(latest());
     expect(await follow('upgrade-status')).toMatch(/order-1 .*running/);
     await expectToysManaged(follow, address);
     const restore = async (): Promise<string> => {

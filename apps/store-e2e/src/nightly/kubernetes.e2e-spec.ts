@@ -85,13 +85,13 @@ if (!isPossible)
       await writeFile(join(folder, 'toys.csv'), 'name,quantity,price\nrobot,3,10.00\n');
 
       await follow('toys');
-      await follow('upgrade-backup');
+      await follow('backup');
 
       const toys = await cluster.exec('frontend-0', 'toystore toys export -');
       expect(toys).toContain('robot,3,10.00');
       expect(toys).toContain('tux,40,19.99');
       expect(toys).not.toContain('fox');
-      const [backup = ''] = backupsIn(folder, 'upgrade');
+      const [backup = ''] = backupsIn(folder);
       expect(await readFile(backup, 'utf8')).toContain('robot');
       expect(modeOf(backup)).toBe(0o600);
     } finally {
@@ -236,7 +236,7 @@ if (!isPossible)
         await runWithNode(script('stop'));
         await cluster.replacePods(await objectsOf('store'));
         expect(await inPods('export')).toContain('has 2 orders');
-        await copyFile(backupsIn(folder, 'shop')[0] ?? '', join(folder, 'shop.toystore'));
+        await copyFile(backupsIn(folder)[0] ?? '', join(folder, 'shop.toystore'));
         await expect(inPods('import')).rejects.toThrow(copy);
         await inPods('accept-loss');
         const archive = /are now in (\S+)\./.exec(await inPods('import'))?.[1] ?? '';

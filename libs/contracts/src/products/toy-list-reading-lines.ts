@@ -17,7 +17,7 @@ export function toyListReadingLines(reading: ToyListReading): readonly string[] 
       ? []
       : [
           `Warning: the store shows these amounts as ${reading.storeCurrency}, without converting them. ` +
-            `To change that, restart it with CURRENCY=${reading.currency ?? 'CODE'} in .env.local or in its environment.`,
+            `To change that, start the store once with CURRENCY=CODE.`,
         ]),
     ...(reading.warnings ?? []).map(({ message }) => `Warning: ${message}`),
   ];

@@ -140,8 +140,7 @@ Roles for --column:
   currency     the currency of the row's price
 
 File format:
-  Encoding   UTF-8 or UTF-16, with or without a byte-order mark; a code page is detected if only
-             one reading is plausible
+  Encoding   the one that a byte-order mark names, else --encoding, else UTF-8
   Separator  comma, semicolon, tab, |, or the one that a first line sep=… names; any line endings
   Header     in one of the first 20 rows, in any order and letter case
   Numbers    decimal point or comma, thousands separators, one currency sign or code; 1.000 is read
@@ -176,7 +175,7 @@ Over HTTP, the options are query parameters of the catalog's POST /toys/imports,
 JSON output: {"applied","added","repriced","unchanged","unlisted","reading"}
 "reading" has "columnsUsed", "columnsIgnored", up to 1,000 rows in "skipped" and "adjusted",
 "skippedCount", "adjustedCount", the list's "currency" or "currencySign", and "storeCurrency" if
-that differs.`,
+the store's currency does not use that sign.`,
 
   'toys export': `The file - is standard output. With npm run, add --silent before lab.
 
@@ -244,9 +243,11 @@ On one machine, --replace verifies the new store before it moves the old one int
 keeps the cluster secret and, without --catalogs, the number of catalogs (made odd on local disks).
 
 With --env, the command creates the folders order and catalog in --data-dir, and gives them to the
-owner of --data-dir if it runs as root. It stops if CURRENCY differs from the export's, or if only the
-export has RESTOCK=off. If the file sets ENGINE, one import creates the store on that server for all
-machines, under an unused STORE_NAME.
+owner of --data-dir if it runs as root. If the file sets ENGINE, one import creates the store on that
+server for all machines, under an unused STORE_NAME.
+
+The new store has the export's CURRENCY and RESTOCK. The import stops if another CURRENCY is set, or
+if RESTOCK=on is set although the export has it off.
 
 JSON output: {"dataDir","orders","products","currency","isRestocking","restockLevel",
 "restockIntervalMs","isOnServer","replaced":{"folder","orders"}}`,
