@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { UndiciTransport } from '@toystore/contracts';
+import { type OrderPlaced, UndiciTransport } from '@toystore/contracts';
 import { type LocalStore, startStore, type VerifyReport } from '@toystore/lab';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { StallTolerantClient } from './stall-tolerant-client.js';
@@ -65,6 +65,9 @@ describe('a store that is exported and imported', () => {
   }, 600_000);
 
   it.each([
+    ['0bb942a', 'export-0bb942a.toystore', 'data-7.json', undefined],
+    ['f488cf2', 'export-f488cf2.toystore', 'data-9.json', undefined],
+    ['aecdfe7', 'export-aecdfe7.toystore', 'data-10.json', undefined],
     ['90fe840', 'export-2.toystore', 'data-11.json', undefined],
     ['ff3c7a8', 'export-3.toystore', 'data-12.json', undefined],
     ['261264a', 'export-4.toystore', 'data-13.json', undefined],
@@ -74,7 +77,7 @@ describe('a store that is exported and imported', () => {
     ['07f41ca', 'export-8.toystore', 'data-17.json', '2027-01-05T05:03:00Z'],
   ])(
     'has the orders, idempotency keys and stock of the data folder that release %s exported',
-    async (_release, exported, verified, time) => {
+    async (release, exported, verified, time) => {
       const dataDir = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
       ending.push(() => rm(dataDir, { recursive: true, force: true }));
       const importFrom = fileURLToPath(new URL(`../fixtures/${exported}`, import.meta.url));
@@ -90,9 +93,12 @@ describe('a store that is exported and imported', () => {
         products,
         replicas: replicas.map(({ hash }) => ({ hash })),
       });
-      expect(await placeOrder(store, 'stored-0')).toMatchObject({ orderNumber: 0, replayed: true, cost: 25.99 });
+      const cost = release === '0bb942a' ? undefined : 25.99;
+      const replayed = await placeOrder(store, 'stored-0');
+      expect(replayed).toMatchObject({ orderNumber: 0, replayed: true });
+      expect((replayed as OrderPlaced).cost).toBe(cost);
       const first = await fetch(`${store.url}/orders/0`);
-      expect(await first.json()).toEqual({ data: { number: 0, name: 'tux', quantity: 1, cost: 25.99, time } });
+      expect(await first.json()).toEqual({ data: { number: 0, name: 'tux', quantity: 1, cost, time } });
       expect(await placeOrder(store, 'next')).toMatchObject({ orderNumber: orders, replayed: false });
     },
     240_000,

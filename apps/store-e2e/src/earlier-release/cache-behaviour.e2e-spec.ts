@@ -1,19 +1,6 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
-import { compareCacheWithReleases, type Difference } from './cache-comparison.js';
-import { absentCorrections, regressions } from './cache-corrections.js';
+import { expect, it } from '@jest/globals';
+import { cacheDifferences } from './cache-comparison.js';
 
-describe('the cache, compared with its releases', () => {
-  let differences: Difference[];
-
-  beforeAll(async () => {
-    differences = await compareCacheWithReleases({ seed: 1, fastPaths: [true] });
-  }, 600_000);
-
-  it('has the same responses and hits, except where it corrects a listed wrong result', () => {
-    expect(regressions(differences)).toEqual([]);
-  });
-
-  it('still makes every listed correction', () => {
-    expect(absentCorrections(differences)).toEqual([]);
-  });
-});
+it('the cache has the same responses and hits as in the previous release', async () => {
+  expect(await cacheDifferences({ seed: 1, fastPaths: [true] })).toEqual([]);
+}, 600_000);

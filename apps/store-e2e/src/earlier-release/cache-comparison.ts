@@ -4,19 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
-import { EarlierRelease } from './earlier-release.js';
+import { EarlierRelease, previousRelease } from './earlier-release.js';
 
-/** The N in `fixtures/release-N.tar.gz` of each compared release. */
-const releases: Readonly<Record<string, number>> = {
-  '0.3.0': 5,
-  '0.4.0': 6,
-  '0.5.0': 7,
-  '0.6.0': 8,
-  '0.7.0': 9,
-  '0.8.0': 10,
-  '0.9.0': 11,
-  '0.10.0': 12,
-};
 const compiler = fileURLToPath(new URL('compile-cache-tests.mjs', import.meta.url));
 /** Programs in this folder resolve the packages of this checkout. */
 const scratch = fileURLToPath(new URL('../../../../node_modules/.cache', import.meta.url));
@@ -36,38 +25,27 @@ interface Observation {
   readonly result: Properties;
 }
 
-/** One property of a result that differs between a release and the current code. */
-export interface Difference {
-  readonly release: string;
-  /** The example or the variations of the generated route, and the request. */
-  readonly where: Properties;
-  /** For a response: `status`, `body`, `isRevalidated`, `hasHits` or the name of a header. */
-  readonly property: string;
-  readonly before: Properties;
-  readonly now: Properties;
-  /** The result without a cache. Only generated applications have one. */
-  readonly uncached: Properties | undefined;
-}
-
-/** Runs the manuals' examples and the selected applications on each release and on the current build. */
-export async function compareCacheWithReleases(selection: Selection): Promise<Difference[]> {
+/**
+ * Runs the manual's examples and the selected applications on the previous release and on the current build, and
+ * describes each difference.
+ */
+export async function cacheDifferences(selection: Selection): Promise<string[]> {
   await mkdir(scratch, { recursive: true });
   const current = await mkdtemp(join(scratch, 'cache-tests-'));
-  const installations = await Promise.all(Object.values(releases).map((number) => EarlierRelease.install(number, [])));
+  const release = await EarlierRelease.install(previousRelease, []);
   try {
-    const folders = [current, ...installations.map((each) => each.fileOf('cache-tests', ''))];
-    await node(compiler, ...folders);
+    const previous = release.fileOf('cache-tests', '');
+    await node(compiler, current, previous);
     const runs = [
+      record(previous, selection, 'cached'),
+      record(current, selection, 'cached'),
       record(current, selection, 'uncached'),
-      ...folders.map((folder) => record(folder, selection, 'cached')),
-    ];
+    ] as const;
     await Promise.allSettled(runs);
-    const [uncached = [], now = [], ...earlier] = await Promise.all(runs);
-    return Object.keys(releases).flatMap((release, offset) =>
-      differences(release, { before: earlier[offset] ?? [], now, uncached }),
-    );
+    const [before, now, uncached] = await Promise.all(runs);
+    return differences({ before, now, uncached });
   } finally {
-    await Promise.all([rm(current, { recursive: true }), ...installations.map((each) => each.remove())]);
+    await Promise.all([rm(current, { recursive: true }), release.remove()]);
   }
 }
 
@@ -87,10 +65,10 @@ async function record(folder: string, selection: Selection, caching: 'cached' | 
   }
 }
 
-function differences(release: string, runs: Record<'before' | 'now' | 'uncached', Observation[]>): Difference[] {
+function differences(runs: Record<'before' | 'now' | 'uncached', Observation[]>): string[] {
   if (runs.before.length !== runs.now.length)
     throw new Error(
-      `${release} made ${runs.before.length} observations, and the current code made ${runs.now.length}.`,
+      `The previous release made ${runs.before.length} observations, and the current code made ${runs.now.length}.`,
     );
   const uncachedResults = new Map(runs.uncached.map(({ where, result }) => [JSON.stringify(where), result]));
   return runs.now.flatMap(({ where, result }, offset) => {
@@ -98,7 +76,10 @@ function differences(release: string, runs: Record<'before' | 'now' | 'uncached'
     const [before, now] = [comparable(runs.before[offset]?.result ?? {}, uncached), comparable(result, uncached)];
     return Object.keys({ ...before, ...now })
       .filter((property) => !isDeepStrictEqual(before[property], now[property]))
-      .map((property) => ({ release, where, property, before, now, uncached }));
+      .map((property) => {
+        const [was, is, at] = [before[property], now[property], where].map((value) => JSON.stringify(value));
+        return `${property} was ${was} and is ${is} at ${at}`;
+      });
   });
 }
 

@@ -6,12 +6,14 @@ import * as cache from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
 import pg from 'pg';
 import { until } from '../store-under-test.js';
 import { psql } from '../stored-postgres.js';
-import { EarlierRelease, previousRelease, releaseAecdfe7, releaseF488cf2 } from './earlier-release.js';
+import { EarlierRelease, previousRelease } from './earlier-release.js';
 
 type Build = typeof cache & typeof postgres;
 /** Reads the price through an instance's cache. */
@@ -22,20 +24,24 @@ class AppModule {}
 
 const current: Build = { ...cache, ...postgres };
 const run = promisify(execFile);
+const sqlIn = (fixture: string): string =>
+  gunzipSync(readFileSync(new URL(`../../fixtures/${fixture}`, import.meta.url))).toString();
+/** What `installSql({ tables: 'all' })` returned in release f488cf2, whose change log has an older schema. */
+const oldSchema = sqlIn('change-log-1.sql.gz');
+/** The same for release aecdfe7, whose change log has older functions. */
+const oldFunctions = sqlIn('change-log-2.sql.gz');
 /** Hides a transaction from the caches of this process, as if another process ran it. */
 const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
 
 (hasPostgres ? describe : describe.skip)(
-  'the cache’s change log in PostgreSQL, shared with instances of earlier releases',
+  'the cache’s change log in PostgreSQL, installed by an earlier release',
   () => {
     const apps: INestApplicationContext[] = [];
-    const releases: EarlierRelease[] = [];
-    let earlier: Build;
+    let release: EarlierRelease | undefined;
     let server: TestServer;
     let pool: pg.Pool;
 
     beforeAll(async () => {
-      earlier = await buildOf(releaseF488cf2);
       server = await startPostgres({ settings: ['fsync=off'] });
       pool = new pg.Pool({ connectionString: server.url });
     }, 60_000);
@@ -52,13 +58,12 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
     afterAll(async () => {
       await pool?.end();
       await server?.dispose();
-      for (const release of releases) await release.remove();
+      await release?.remove();
     });
 
-    async function buildOf(number: number): Promise<Build> {
-      const release = await EarlierRelease.install(number, []);
-      releases.push(release);
-      const load = (entry: string) => import(release.fileOf('@quorumkit/cache', entry)) as Promise<object>;
+    async function previousBuild(): Promise<Build> {
+      const installed = (release = await EarlierRelease.install(previousRelease, []));
+      const load = (entry: string) => import(installed.fileOf('@quorumkit/cache', entry)) as Promise<object>;
       return { ...(await load('dist/index.js')), ...(await load('dist/postgres/index.js')) } as Build;
     }
 
@@ -98,51 +103,64 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
       return (results[1]?.rows[0] as { readonly count: string }).count === '1';
     };
 
-    it.each([
-      ['aecdfe7', releaseAecdfe7],
-      ['the previous release', previousRelease],
-    ])(
-      'is upgraded from %s in an open migration without blocking a writer or an instance',
-      async (_name, release) => {
-        const previous = await buildOf(release);
-        const readers = [await start(previous), await start(current, { install: false })];
-        const migration = Object.assign(new pg.Client(server.url), { query: untrackedQuery });
-        await migration.connect();
-        try {
-          await migration.query(`begin; ${current.installSql({ tables: 'all' })}`);
+    /** Installs the current change log in a transaction, and writes before that transaction commits. */
+    async function migrateUnder(readers: readonly Reader[]): Promise<void> {
+      const migration = Object.assign(new pg.Client(server.url), { query: untrackedQuery });
+      await migration.connect();
+      try {
+        await migration.query(`begin; ${current.installSql({ tables: 'all' })}`);
+        await pool.query(`set local statement_timeout = '10s'; update toys set price = 2`);
+        await expectToFollow(readers, 3);
+        await migration.query('commit');
+      } finally {
+        await migration.end();
+      }
+    }
 
-          await pool.query(`set local statement_timeout = '10s'; update toys set price = 2`);
+    it('is upgraded from the previous release in an open migration without blocking a writer or an instance of either release', async () => {
+      const previous = await previousBuild();
+      const readers = [await start(previous), await start(current, { install: false })];
 
-          await expectToFollow(readers, 3);
-          await migration.query('commit');
-        } finally {
-          await migration.end();
-        }
-        const upgraded = await valueOf(definitions);
-        readers.push(await start(previous), await start(current));
-        await expectToFollow(readers, 4);
-        expect(await valueOf(definitions)).toEqual(upgraded);
-      },
-      60_000,
-    );
+      await migrateUnder(readers);
 
-    it('gets the current schema only when a current instance starts with install: true, and keeps reporting writes to both releases', async () => {
-      const readers = [await start(earlier), await start(current, { install: false })];
+      const upgraded = await valueOf(definitions);
+      readers.push(await start(previous), await start(current));
+      await expectToFollow(readers, 4);
+      expect(await valueOf(definitions)).toEqual(upgraded);
+    }, 60_000);
+
+    it('has its old functions upgraded in an open migration without blocking a writer or an instance', async () => {
+      psql(server, oldFunctions);
+      const old = await valueOf(definitions);
+      const readers = [await start(current, { install: false })];
+
+      await migrateUnder(readers);
+
+      const upgraded = await valueOf(definitions);
+      readers.push(await start(current));
+      await expectToFollow(readers, 4);
+      expect(upgraded).not.toEqual(old);
+      expect(await valueOf(definitions)).toEqual(upgraded);
+    }, 60_000);
+
+    it('has its old schema upgraded only when an instance starts with install: true, and keeps reporting writes', async () => {
+      psql(server, oldSchema);
+      const readers = [await start(current, { install: false })];
       await expectToFollow(readers, 2);
       expect(await logsWriteOfNoRows()).toBe(true);
 
       readers.push(await start(current));
       const upgraded = await valueOf(definitions);
-      readers.push(await start(earlier), await start(current));
+      readers.push(await start(current));
 
       await expectToFollow(readers, 3);
       expect([await logsWriteOfNoRows(), await valueOf(definitions)]).toEqual([false, upgraded]);
     }, 60_000);
 
-    it('keeps invalidating entries when the earlier release’s install SQL reverts its schema, and is then upgraded again automatically', async () => {
-      const readers = [await start(current), await start(earlier)];
+    it('keeps invalidating entries when an old migration reverts its schema, and is then upgraded again automatically', async () => {
+      const readers = [await start(current)];
 
-      await pool.query(earlier.installSql({ tables: 'all' }));
+      await pool.query(oldSchema);
 
       await expectToFollow(readers, 2);
       await until('the change log is upgraded', async () => !(await logsWriteOfNoRows()));
@@ -154,7 +172,7 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
       async (install) => {
         psql(
           server,
-          `${earlier.installSql({ tables: 'all' })} select quorumkit_cache.trim_log();
+          `${oldSchema} select quorumkit_cache.trim_log();
       alter table quorumkit_cache.last_trim drop constraint last_trim_pkey;
       update quorumkit_cache.last_trim set trimmed_at = 'epoch';
       insert into quorumkit_cache.last_trim table quorumkit_cache.last_trim`,
@@ -175,7 +193,7 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
         // The CHECK constraint slows pg_restore down, so that the cache runs its periodic check of PostgreSQL's system
         // catalogs twice during the restore.
         const slow = `check (current_setting('application_name') = 'psql' or pg_sleep(2.2) is not null)`;
-        psql(server, `alter table toys add ${slow}; ${earlier.installSql({ tables: 'all' })}`);
+        psql(server, `alter table toys add ${slow}; ${oldSchema}`);
         psql(server, 'select quorumkit_cache.trim_log()');
         await run('pg_dump', ['--format=custom', '-f', dump, server.url]);
         const read = await start(current, { install });

@@ -16,19 +16,6 @@ const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.u
  * tested ones during a rolling upgrade.
  */
 export const previousRelease = 12;
-/** The N in `fixtures/release-N.tar.gz` of commit eb51999, the last release without the times of orders. */
-export const releaseEb51999 = 10;
-/** The N in `fixtures/release-N.tar.gz` of commit 261264a, the last release without deliveries. */
-export const release261264a = 8;
-/** The N in `fixtures/release-N.tar.gz` of commit aecdfe7, whose change log has older functions. */
-export const releaseAecdfe7 = 5;
-/** The N in `fixtures/release-N.tar.gz` of commit f488cf2, whose change log has an older schema. */
-export const releaseF488cf2 = 4;
-/**
- * The N in `fixtures/release-N.tar.gz` of commit 0bb942a, the last release without order costs, stock corrections and
- * job schedules created at run time.
- */
-export const release0bb942a = 3;
 
 /** An installation of an earlier release, which selected processes run until they are upgraded. */
 export class EarlierRelease {

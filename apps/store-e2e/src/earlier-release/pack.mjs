@@ -1,9 +1,8 @@
-// Packs a built checkout as an earlier release for the upgrade tests, without the files that no process loads:
-// `node apps/store-e2e/src/earlier-release/pack.mjs 4 [checkout]` writes `fixtures/release-4.tar.gz`.
-// The default is this checkout. Releases 1 to 12 are ee1dd80, 5c0d30e, 0bb942a, f488cf2, aecdfe7, 90fe840, ff3c7a8,
-// 261264a, 4c524f4, eb51999, ecfd655 and 07f41ca.
+// Packs a built checkout as the previous release for the upgrade tests, without the files that no process loads:
+// `node apps/store-e2e/src/earlier-release/pack.mjs 12 [checkout]` writes `fixtures/release-12.tar.gz`.
+// The default is this checkout.
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, URL } from 'node:url';
@@ -23,7 +22,6 @@ const folder = mkdtempSync(join(tmpdir(), 'release-'));
 for (const [group, names] of Object.entries(packages)) {
   for (const name of names) {
     const source = join(checkout, group, name);
-    if (!existsSync(source)) continue; // An earlier release may not have this package.
     const { version, type, exports } = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'));
     write(join(folder, group, name, 'package.json'), JSON.stringify({ version, type, exports }));
     for (const file of readdirSync(source, { recursive: true }).filter(isLoaded))

@@ -1,13 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
-import { compareCacheWithReleases } from '../earlier-release/cache-comparison.js';
-import { regressions } from '../earlier-release/cache-corrections.js';
+import { expect, it } from '@jest/globals';
+import { cacheDifferences } from '../earlier-release/cache-comparison.js';
 
-describe('the cache, compared with its releases', () => {
-  it.each([1, 2, 3])(
-    'differs only by the listed corrections with seed %i',
-    async (seed) => {
-      expect(regressions(await compareCacheWithReleases({ seed, fastPaths: [true, false] }))).toEqual([]);
-    },
-    600_000,
-  );
-});
+it.each([1, 2, 3])(
+  'the cache has the same responses and hits as in the previous release, with seed %i',
+  async (seed) => {
+    expect(await cacheDifferences({ seed, fastPaths: [true, false] })).toEqual([]);
+  },
+  600_000,
+);

@@ -56,7 +56,7 @@ export const modes: Readonly<Record<string, OpenSource>> = {
   default: async (options) => mutating([CoherentCacheModule.forRoot({ ...common, ...options })]),
 
   acrossInstances: async (options) => {
-    // The packed releases, on which these applications also run, do not contain `LeaderTestingModule`.
+    // The packed previous release, on which these applications also run, does not contain `LeaderTestingModule`.
     const dataDir = await mkdtemp(join(tmpdir(), 'cache-group-'));
     const members = [{ id: 'shop', url: `http://127.0.0.1:${await freePort()}`, priority: 1 }];
     const source = mutating([

@@ -1,4 +1,4 @@
-// The examples in the manuals of the compared releases. An example stays here when a later manual drops it.
+// Examples from the manual, which run on the previous release and on the current code.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 

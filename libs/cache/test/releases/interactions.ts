@@ -1,5 +1,4 @@
-// Applications in which two features of the cache meet. Each shows a wrong result of some release, the hits that its
-// correction costs, or hits that must remain. `cache-corrections.ts` refers to the names of the scripts and actions.
+// Applications in which two features of the cache meet. Their responses and hits are compared with the previous release.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { CACHE_MANAGER, CacheInterceptor as NestInterceptor, CacheKey, type Cache } from '@nestjs/cache-manager';

@@ -94,5 +94,5 @@ function isHit(page: Page): boolean {
   return page.headers['cache-status']?.includes('; hit') === true;
 }
 
-/** Starts an application and uses it. It may use only what every compared release exports. */
+/** Starts an application and uses it. It may use only what the previous release also exports. */
 export type Script = (session: Session, databaseUrl: string) => Promise<void>;
