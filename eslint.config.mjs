@@ -1,7 +1,6 @@
 import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
-import { supportedApi } from './tools/workspace/eslint/supported-api.mjs';
 
 /**
  * The allowed dependencies between projects, by Nx tag. There is no catch-all: a project without tags may import no
@@ -100,12 +99,6 @@ export default tseslint.config(
         },
       ],
     },
-  },
-  {
-    basePath: import.meta.dirname,
-    // These programs also run against earlier releases, which have no `/internal` entry points.
-    ignores: ['apps/store-e2e/src/earlier-release/*-process.ts'],
-    ...supportedApi,
   },
   {
     files: ['**/*.spec.ts', '**/*.e2e-spec.ts'],

@@ -1,4 +1,3 @@
-export { KeyvMissingError } from './cache-manager/keyv-missing-error.js';
 export type { CallAuthenticator, CallAuthentication, IncomingCall, OutgoingCall } from './calls/call-authenticator.js';
 export { CacheOptionsError } from './calls/options-error.js';
 export { cacheGroup, wholeCollection, type CacheKey } from './core/cache-key.js';
@@ -60,5 +59,3 @@ export {
 export { evictionPolicies, type EvictionPolicyName } from './core/slots/eviction.js';
 export type { PastOutcome } from './serving/past-requests.js';
 export type { HttpResponse, HttpCall, HttpCaller } from './calls/http-caller.js';
-
-export * from './deprecated.js';

@@ -62,5 +62,3 @@ export {
 } from './raft.js';
 export type { TraceEvent } from './trace.js';
 export type { HandOver } from './leadership/transfer-policy.js';
-
-export * from './deprecated.js';

@@ -15,7 +15,7 @@ const referenceWords: Readonly<Record<string, number>> = {
 };
 
 /** The generated reference, the index and the page that forwards old links have no limit. */
-const unlimited = /^docs\/(reference\/|README\.md|alerts\.md)/;
+const unlimited = /^docs\/(reference\/|README\.md)/;
 const guides = pages.filter(
   (page) => /^(docs\/|README|CONTRIBUTING)/.test(page) && !unlimited.test(page) && !(page in referenceWords),
 );

@@ -11,7 +11,6 @@ const wire = 'leader/src/wire/calls/a.ts';
 const upwards = 'wire may not import group';
 const demonstration = "await import('@toystore/demo/message-trace');";
 const tool = '../tools/bench/src/a.ts';
-const deprecated = 'SystemClock is deprecated in @quorumkit/leader';
 const impure = [
   ['Date.now()', "Unexpected use of 'Date'"],
   ['globalThis.Date.now()', "Unexpected use of 'globalThis'"],
@@ -60,16 +59,6 @@ const cases: readonly Case[] = [
     '../apps/order/src/app.module.ts',
     "export type { Leader } from '@quorumkit/leader/internal';",
     'Use a supported name',
-  ],
-  ['reject a deprecated import', tool, "import { SystemClock as _C } from '@quorumkit/leader';", deprecated],
-  ['reject a deprecated re-export', tool, "export { SystemClock } from '@quorumkit/leader';", deprecated],
-  ['reject a deprecated type', tool, "import type { StoreTrace as _S } from '@quorumkit/leader';", 'StoreTrace is'],
-  ['reject a deprecated member', tool, "import * as a from '@quorumkit/leader'; new a.SystemClock();", deprecated],
-  [
-    'reject a deprecated dynamic import',
-    tool,
-    "export const { SystemClock } = await import('@quorumkit/leader');",
-    deprecated,
   ],
   ...libraries.map((name): Case => [
     `reject a folder that is assigned to no layer in ${name}`,

@@ -12,7 +12,7 @@ export function layers(project, rows) {
   const rule = oneWay(join(project, 'src'), rows);
   return {
     files: ['src/**/*.ts'],
-    ignores: ['src/{index,internal,deprecated}.ts', '**/*.spec.ts', '**/testing/**'],
+    ignores: ['src/{index,internal}.ts', '**/*.spec.ts', '**/testing/**'],
     plugins: { layers: { rules: { 'one-way': rule } } },
     rules: { 'layers/one-way': 'error' },
   };

@@ -13,18 +13,6 @@ const run = promisify(execFile);
 const runbook = new Runbook();
 const read = (file: string): Promise<string> => readFile(join(monitoringFolder, file), 'utf8');
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** The alerts whose released rules, which operators may still have installed, link to docs/alerts.md. */
-const alertsThatLinkedToOldPage = [
-  'ToystoreNoLeader',
-  'ToystoreStockNotShown',
-  'ToystoreOrdersRefused',
-  'ToystoreTooFewMembers',
-  'ToystoreMemberFarBehind',
-  'ToystoreManyLeaderChanges',
-  'ToystoreStorageNearlyFull',
-  'ToystoreSlowSyncs',
-  'ToystoreLogServerAway',
-];
 
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
@@ -76,15 +64,6 @@ describe('the runbook', () => {
     expect(rows.length).toBeGreaterThan(5);
     expect(rows.filter((row) => !runbook.text.includes(row))).toEqual([]);
   });
-
-  it.each(alertsThatLinkedToOldPage)(
-    'stays reachable from the alert rules of earlier releases: their link target, docs/alerts.md, links to it (alert %s)',
-    async (name) => {
-      const section = (await read('../alerts.md')).split(/^## /m).find((text) => text.startsWith(`${name}\n`));
-
-      expect(section).toContain(`(store/runbook.md#${name.toLowerCase()})`);
-    },
-  );
 
   it('explains only log messages that exist in the source code', async () => {
     const messages = [...runbook.section('Log messages').matchAll(/^- `([^`]+)`:/gm)].map(([, found = '']) => found);

@@ -10,10 +10,7 @@ import { versioned } from '../serving/loaded.js';
 import { CoherentCacheTestingModule, createTestingCache } from '../testing/coherent-cache-testing.module.js';
 import { createGate } from '../testing/gate.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
-import { coherentCacheManagerOptions } from './cache-manager-options.js';
-import { createCoherentKeyv } from './installed-cache-manager.js';
-import { installedKeyv } from './installed-keyv.js';
-import { KeyvMissingError } from './keyv-missing-error.js';
+import { coherentCacheManagerOptions, createCoherentKeyv } from './cache-manager-options.js';
 
 const at = (sequence: number) => ({ epoch: 1, sequence });
 
@@ -172,15 +169,11 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of the process’s own 
 });
 
 describe("the Keyv adapter exported by the package's main entry point", () => {
-  it('lazily loads the keyv package that the application has installed', async () => {
+  it('works as a Keyv instance without cache-manager', async () => {
     const keyv = createCoherentKeyv(createTestingCache());
 
     await keyv.set('products/tux', versioned('given', at(1)));
 
     expect(await keyv.get('products/tux')).toBe('given');
-  });
-
-  it('throws KeyvMissingError if keyv is not installed', () => {
-    expect(() => installedKeyv(['/nowhere/main.js'])).toThrow(KeyvMissingError);
   });
 });

@@ -6,7 +6,7 @@ import { keyvVersionOf } from '../integrations/keyv-version.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';
 
-/** The `Keyv` class, whether it was imported statically or loaded on demand. */
+/** The `Keyv` class, of version 5 or 6. */
 export type KeyvClass = typeof Keyv;
 
 /**

@@ -1,4 +1,2 @@
 export { coherentCacheManagerOptions, createCoherentKeyv } from './cache-manager-options.js';
 export type { CoherentKeyvOptions } from './coherent-keyv-store.js';
-
-export * from './deprecated.js';

@@ -55,24 +55,6 @@ export type ServeDecision<V> =
     }
   | { readonly kind: 'refuse' };
 
-/**
- * Returns the entry and marks it as used if the request is a hit. Otherwise, it changes nothing.
- *
- * @param minimum - The version of a write that the client has seen acknowledged. No older entry is served, even if the
- * invalidation has not arrived yet because the owner delivers it in the background.
- */
-export function serveHeld<V>(
-  cache: CoherentCacheState<V>,
-  key: CacheKey,
-  now: number,
-  minimum?: Version,
-): Entry<V> | undefined {
-  const held = lookUp(cache, key);
-  if (held === undefined || !isHit(cache, held, now, minimum)) return undefined;
-  slotsOf(cache, held).touch(key);
-  return held;
-}
-
 /** When a request arrived, and the invalidation groups of its entry that are known before the load runs. */
 export interface Arrival {
   /** The request's arrival time, on the logical clock that orders requests and invalidations (`RecentChanges`). */
@@ -83,6 +65,8 @@ export interface Arrival {
 /**
  * Decides how to serve one request.
  *
+ * @param minimum - The version of a write that the client has seen acknowledged. No older entry is served, even if the
+ * invalidation has not arrived yet because the owner delivers it in the background.
  * @param miss - The miss that an earlier lookup for the same request found.
  */
 export function serve<V>(

@@ -4,5 +4,3 @@ export type { Entry, EntryScope } from './cache-state.js';
 export type { InvalidateOutcome, RetentionOptions, MissReason } from './coherent-cache.js';
 export { evictionPolicies, type EvictionPolicyName } from './slots/eviction.js';
 export type { Evicted } from './slots/slots.js';
-
-export * from './deprecated.js';

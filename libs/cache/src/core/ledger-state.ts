@@ -1,5 +1,5 @@
 import type { CacheKey } from './cache-key.js';
-import { ownerRules, type OwnerRules, resolveRuleAliases } from './owner-rules.js';
+import { ownerRules, type OwnerRules } from './owner-rules.js';
 import type { Session } from './session.js';
 
 /** Identifies a write that waits for caches to acknowledge it. The caller picks the ID and must never reuse it. */
@@ -98,7 +98,7 @@ export function openLedger(
 ): SubscriberLedger {
   return {
     limits,
-    rules: resolveRuleAliases(rules),
+    rules,
     epoch: run.epoch,
     graceEndsAt: run.graceEndsAt,
     sessions: new Map(),

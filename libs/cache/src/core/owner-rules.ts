@@ -27,14 +27,7 @@ export interface OwnerRules {
   answerEnds(responder: Session, addressee: Session): boolean;
   /** Whether a cache's acknowledgement of write number `acknowledged` also covers write number `announced`. */
   covers(acknowledged: number, announced: number): boolean;
-  /** @deprecated Use `isCurrentEpoch`. */
-  isOfThisLife(epoch: number, echoed: number): boolean;
-  /** @deprecated Use `mayRenewAfterOverflow`. */
-  mayRenewCondemned(): boolean;
 }
-
-const isCurrentEpoch: OwnerRules['isCurrentEpoch'] = (epoch, echoed) => epoch === echoed;
-const mayRenewAfterOverflow: OwnerRules['mayRenewAfterOverflow'] = () => false;
 
 export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
   // A cache that receives no responses subscribes again and again. If each attempt obtained a lease, writes would wait
@@ -45,16 +38,14 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
   // duplicate of its request could revive an ended subscription, although the cache has missed an invalidation.
   recognises: (granted, echoed) => granted === echoed,
 
-  isCurrentEpoch,
-  isOfThisLife: isCurrentEpoch,
+  isCurrentEpoch: (epoch, echoed) => epoch === echoed,
 
   // Stop renewing once an invalidation is unacknowledged for over `renewGuardMs`. Otherwise a subscriber could block
   // mutations forever if its heartbeats arrive but its invalidations or acknowledgements are lost.
   mayRenew: (oldestOutstandingMs, renewGuardMs) =>
     oldestOutstandingMs === undefined || oldestOutstandingMs <= renewGuardMs,
 
-  mayRenewAfterOverflow,
-  mayRenewCondemned: mayRenewAfterOverflow,
+  mayRenewAfterOverflow: () => false,
 
   graceHolds: (graceEndsAt, now) => now < graceEndsAt,
 
@@ -70,12 +61,3 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
 
   covers: (acknowledged, announced) => announced <= acknowledged,
 });
-
-/** Returns the rules with the replacements that a caller has passed under deprecated names. */
-export function resolveRuleAliases(rules: OwnerRules): OwnerRules {
-  return {
-    ...rules,
-    ...(rules.isOfThisLife !== isCurrentEpoch && { isCurrentEpoch: rules.isOfThisLife }),
-    ...(rules.mayRenewCondemned !== mayRenewAfterOverflow && { mayRenewAfterOverflow: rules.mayRenewCondemned }),
-  };
-}

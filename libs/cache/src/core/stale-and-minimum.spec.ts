@@ -9,11 +9,11 @@ import {
   invalidate,
   joinSuffices,
   serve,
-  serveHeld,
   serveOnError,
   type RetentionOptions,
 } from './coherent-cache.js';
 import type { FillTicket } from './fill-ticket.js';
+import type { Version } from './version.js';
 
 const limits: CacheLimits = {
   capacity: 3,
@@ -38,6 +38,10 @@ const load = (now: number): FillTicket => {
 };
 const put = (sequence: number, keep: RetentionOptions = {}) =>
   fill(cache, load(0), { kind: 'value', value: `v${sequence}`, version: at(sequence), keep }, 0);
+const hit = (now: number, minimum?: Version) => {
+  const decision = serve(cache, tux, now, minimum);
+  return decision.kind === 'hit' ? decision.entry : undefined;
+};
 
 beforeEach(() => {
   cache = createCache<string>(limits);
@@ -50,17 +54,17 @@ beforeEach(() => {
 describe('the TTL of an entry', () => {
   it("comes from the route's ttlMs, and is capped by the cache's maxTtlMs", () => {
     put(1, { ttlMs: 200 });
-    expect([serveHeld(cache, tux, 199)?.kind, serveHeld(cache, tux, 200)]).toEqual(['value', undefined]);
+    expect([hit(199)?.kind, hit(200)]).toEqual(['value', undefined]);
 
     invalidate(cache, tux, at(2));
     put(2, { ttlMs: 9_000 });
-    expect([serveHeld(cache, tux, 999)?.kind, serveHeld(cache, tux, 1_000)]).toEqual(['value', undefined]);
+    expect([hit(999)?.kind, hit(1_000)]).toEqual(['value', undefined]);
   });
 
   it('is negativeTtlMs instead of ttlMs for a not-found result', () => {
     fill(cache, load(0), { kind: 'absence', version: at(1), keep: { ttlMs: 900, negativeTtlMs: 30 } }, 0);
 
-    expect([serveHeld(cache, tux, 29)?.kind, serveHeld(cache, tux, 30)]).toEqual(['absence', undefined]);
+    expect([hit(29)?.kind, hit(30)]).toEqual(['absence', undefined]);
   });
 });
 
@@ -134,8 +138,7 @@ describe('a cache read that requires a minimum version (read-your-writes)', () =
   it('is served an entry that is new enough, and reloads an older one', () => {
     put(5);
 
-    expect(serveHeld(cache, tux, 1, at(5))?.kind).toBe('value');
-    expect(serveHeld(cache, tux, 1, at(6))).toBeUndefined();
+    expect(hit(1, at(5))?.kind).toBe('value');
     expect(serve(cache, tux, 1, at(6))).toMatchObject({ kind: 'load', because: 'request' });
     expect(forecast(cache, tux, 1, at(6)).wouldServe).toBe('join');
   });
@@ -143,10 +146,7 @@ describe('a cache read that requires a minimum version (read-your-writes)', () =
   it('treats any version from a later run of the data owner (epoch) as newer, regardless of its write sequence number', () => {
     put(5);
 
-    expect([serveHeld(cache, tux, 1, at(900, 0))?.kind, serveHeld(cache, tux, 1, at(0, 2))]).toEqual([
-      'value',
-      undefined,
-    ]);
+    expect([hit(1, at(900, 0))?.kind, hit(1, at(0, 2))]).toEqual(['value', undefined]);
   });
 
   it('accepts the result of a load in flight only if it is new enough', () => {

@@ -91,8 +91,6 @@ export type Call =
   | {
       readonly kind: 'register';
       readonly session: string;
-      /** @deprecated Neither sent nor read. Declared only because the exported `InstanceGroup` has had it. */
-      readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }
   | ({ readonly kind: 'heartbeat'; readonly holder: Registration | undefined } & NoteUpdates)
@@ -116,8 +114,6 @@ export type CallResponse =
       readonly kind: 'known';
       readonly leaseMs: number;
       readonly invalidations: readonly Invalidation[];
-      /** @deprecated Neither sent nor read. Declared only because the exported `InstanceGroup` has had it. */
-      readonly isComplete?: true;
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];
     }

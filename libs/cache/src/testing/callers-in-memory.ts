@@ -26,8 +26,6 @@ export type Endpoint = (call: HttpCall) => HttpResponse;
 
 interface Reachable {
   readonly endpoint: Endpoint;
-  /** An alias of `endpoint`, kept for compatibility. */
-  readonly desk: Endpoint;
 }
 
 /**
@@ -67,7 +65,7 @@ export function createPublisherInMemory(
       controller.unsubscribe(request);
       return {};
     });
-  return { publisher, endpoint, desk: endpoint };
+  return { publisher, endpoint };
 }
 
 /**
@@ -97,7 +95,7 @@ export function createSubscriberInMemory(
     const response = respondWith(204, () => void controller.invalidateKey(requestOf(call, 'cache'), undefined));
     return { ...response, headers };
   };
-  return { cache, lease: new LeaseRenewer(cache.runtime, ports.owner), endpoint, desk: endpoint };
+  return { cache, lease: new LeaseRenewer(cache.runtime, ports.owner), endpoint };
 }
 
 /**

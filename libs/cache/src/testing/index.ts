@@ -10,5 +10,3 @@ export { ManualScheduler } from './manual-scheduler.js';
 export { describeSlots, type SuiteRunner } from './slots/describe-slots.js';
 export type { HttpResponse, HttpCall, HttpCaller } from '../calls/http-caller.js';
 export type { Scheduler } from '../calls/scheduler.js';
-
-export * from './deprecated.js';

@@ -10,12 +10,7 @@ import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
 export interface InstanceInMemory {
   readonly cache: CoherentCache;
-  readonly instance: Pick<CacheInstance, 'handleCall' | 'handlePeerCall' | 'leaderChanged' | 'leave' | 'stop'> & {
-    /** @deprecated Use `handleCall`. */
-    readonly answer: CacheInstance['handleCall'];
-    /** @deprecated Use `handlePeerCall`. */
-    readonly answerPeer: CacheInstance['handlePeerCall'];
-  };
+  readonly instance: Pick<CacheInstance, 'handleCall' | 'handlePeerCall' | 'leaderChanged' | 'leave' | 'stop'>;
 }
 
 /**
@@ -31,6 +26,5 @@ export function createInstanceInMemory(
   const instance = new CacheInstance(store, group, parseInstanceOptions(options), scheduler);
   const runtime = createRuntime(store, { mode: instancesMode(instance), instances: instance });
   instance.start();
-  const aliases = { answer: instance.handleCall.bind(instance), answerPeer: instance.handlePeerCall.bind(instance) };
-  return { cache: new CoherentCache(runtime), instance: Object.assign(instance, aliases) };
+  return { cache: new CoherentCache(runtime), instance };
 }

@@ -106,7 +106,10 @@ export interface CallOptions {
   readonly retryIndeterminate?: boolean;
   /** Overrides the directory's `attemptTimeoutMs`. */
   readonly attemptTimeoutMs?: number;
-  /** Classifies an error from `fn`, which determines whether the call is retried. The default is `classifyFailure`. */
+  /**
+   * Classifies an error from `fn`, which determines whether the call is retried. The default recognizes the errors of
+   * this package, of Node.js sockets, of undici and of fetch, as well as responses with status 421.
+   */
   readonly classify?: (error: unknown) => FailureKind;
   /** Aborts the call before its deadline. */
   readonly signal?: AbortSignal;

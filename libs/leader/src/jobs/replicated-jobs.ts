@@ -1,15 +1,10 @@
 import type { ExtensionState } from '../group/replicated-log/applied-state.js';
-import type { GroupReplica } from '../group/runtime/group-replica.js';
 import { JobLedger, type JobsSnapshot } from './core/job-ledger.js';
 import { jobsEntryIn } from './jobs-entry.js';
-
-/** A replica whose state includes `replicatedJobs`. */
-export type ReplicaWithJobs = GroupReplica & { readonly state: { readonly jobs: JobLedger } };
 
 /** Makes a ledger part of a group's replicated state. Snapshots store it in their field `jobs`. */
 export function replicatedJobs(ledger: JobLedger = new JobLedger()): ExtensionState {
   return {
-    jobs: ledger,
     apply: (entry) => ledger.apply(entry.term, jobsEntryIn(entry)),
     snapshot: () => {
       const jobs = ledger.snapshot();

@@ -1,7 +1,6 @@
 /**
  * The file operations that the durable store uses. They are behind an interface so that tests can count, delay, tear or
- * fail each write, sync and rename. `nodeFileOps` uses the real disk. In `./testing`, `SimulatedDisk` loses unsynced
- * data in a crash, and `FaultyFileOps` injects failures.
+ * fail each write, sync and rename.
  *
  * Every method rejects with the operating system's error, whose `code` is, for example, ENOSPC, EIO or EEXIST.
  */

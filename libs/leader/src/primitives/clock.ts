@@ -3,7 +3,7 @@ import { SleptTime } from './slept-time.js';
 import { outsideTrace } from './tracing.js';
 
 /**
- * A replica's source of time and timers. `SystemClock` uses real time, and tests advance `ManualClock` (from
+ * A replica's source of time and timers. The default uses real time, and tests advance `ManualClock` (from
  * `@quorumkit/leader/testing`) explicitly.
  */
 export interface Clock {

@@ -18,7 +18,7 @@ import type { PeerHistory } from '../group/runtime/first-start.js';
 import { GroupReplica } from '../group/runtime/group-replica.js';
 import { RaftMember } from '../group/runtime/raft-member.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
-import { type ReplicaWithJobs, replicatedJobs } from '../jobs/replicated-jobs.js';
+import { replicatedJobs } from '../jobs/replicated-jobs.js';
 import { InMemoryNetwork } from './in-memory-network.js';
 
 /** The options of an `InMemoryCluster`. */
@@ -57,8 +57,6 @@ export interface InMemoryClusterOptions<M extends StateMachine> {
    * @internal
    */
   readonly peerIdentities?: (id: string, url: string) => PeerIdentities | undefined;
-  /** @deprecated Use `peerIdentities`. */
-  readonly acquaintances?: (id: string, url: string) => PeerIdentities | undefined;
 }
 
 /** The disk of one member, which persists across restarts. */
@@ -79,11 +77,11 @@ export interface ClusterMember<M extends StateMachine> {
   readonly stateMachine: M;
   readonly isRunning: boolean;
   /** @internal */
-  readonly replica: ReplicaWithJobs | undefined;
+  readonly replica: GroupReplica | undefined;
 }
 
 class Member<M extends StateMachine> implements ClusterMember<M> {
-  replica: ReplicaWithJobs | undefined;
+  replica: GroupReplica | undefined;
   readonly election: GroupElection;
   readonly log: ReplicatedLog<unknown, unknown>;
   readonly membership: Membership;
@@ -176,7 +174,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
     const { clock } = this.options;
     const config = parseGroupOptions(this.groupOptions(id), part.starts * 1000 + this.ids.indexOf(id));
     const hooks = this.options.hooks?.(id);
-    const peerIdentities = (this.options.peerIdentities ?? this.options.acquaintances)?.(id, config.self.url);
+    const peerIdentities = this.options.peerIdentities?.(id, config.self.url);
     const engine = new RaftMember({
       clock,
       ...(peerIdentities && { peerIdentities }),
@@ -200,7 +198,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
       },
       { state: replicatedJobs() },
     );
-    part.replica = replica as ReplicaWithJobs;
+    part.replica = replica;
     replica.changes.on(() => part.election.announce());
     await replica.start();
     replica.allowServing();

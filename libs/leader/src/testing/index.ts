@@ -12,5 +12,3 @@ export { describePeerTransport, type TransportsUnderTest } from './peer-transpor
 export { LeaderTestingModule, type LeaderTestingOptions } from './leader-testing.module.js';
 export { describeSharedLog, type SharedLogsUnderTest } from './shared-log-conformance.js';
 export { InMemoryNetwork } from './in-memory-network.js';
-
-export * from './deprecated.js';

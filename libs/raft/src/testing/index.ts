@@ -31,5 +31,3 @@ export { SimulatedReplica, type Observation, type ReplicaEnvironment } from './s
 export { VirtualClock } from './virtual-clock.js';
 export type { ClientBehavior } from './workload/simulated-client.js';
 export type { Scenario } from './scenarios/scenario.js';
-
-export * from './deprecated.js';

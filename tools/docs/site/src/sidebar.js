@@ -2,14 +2,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { checkout } from './folders.js';
-import { sitePath, stubs } from './stage-pages.js';
+import { sitePath } from './stage-pages.js';
 
 /** One section for each `##` heading and one group for each `###` heading. Throws if a page of docs/ is not listed. */
 export function manualSidebar() {
   const sections = [];
   const files = readdirSync(join(checkout, 'docs'), { recursive: true }).map((file) => file.replaceAll('\\', '/'));
   const unlisted = new Set(files.filter((file) => file.endsWith('.md')));
-  for (const page of ['README.md', ...stubs]) unlisted.delete(page);
+  unlisted.delete('README.md');
   // Pages that are listed before the first heading are at the top level.
   let items = sections;
   for (const line of readFileSync(join(checkout, 'docs/README.md'), 'utf8').split('\n')) {

@@ -13,12 +13,9 @@ export const repository = JSON.parse(readFileSync(join(checkout, 'package.json')
 /** The path of a page in the site: a folder's README.md is its index page. */
 export const sitePath = (page) => page.replace(/(^|\/)README\.md$/, '$1index.md');
 
-/** Pages of docs/ that exist only because released alert rules link to them. The table of contents omits them. */
-export const stubs = ['alerts.md'];
-
-/** Copies README.md, the pages listed in `stubs` and all linked pages for VitePress. Returns their source paths. */
+/** Copies README.md and all linked pages for VitePress. Returns their source paths. */
 export function stagePages() {
-  const pages = new Set(['README.md', ...stubs.map((page) => `docs/${page}`)]);
+  const pages = new Set(['README.md']);
   for (const page of pages) {
     const text = rewriteLinks(readFileSync(join(checkout, page), 'utf8'), (link, { isImage }) => {
       const [path, anchor] = link.split('#');

@@ -31,7 +31,7 @@ function isObjectType(node: ts.Node): boolean {
 
 function isSupported(member: ts.Declaration): boolean {
   const comment = commentBefore(member);
-  if (isPrivate(member) || /(^|\s)@(internal|deprecated)\b/.test(comment)) return false;
+  if (isPrivate(member) || /(^|\s)@internal\b/.test(comment)) return false;
   if (ts.isParameter(member))
     return isErrorClass(member.parent.parent) || !commentBefore(member.parent).includes('@internal');
   if (ts.isConstructorDeclaration(member)) {

@@ -35,7 +35,7 @@ interface EntryPoint {
   readonly names: readonly string[];
 }
 
-/** The entry points of the package in `libs/<folder>`, with the names that are not deprecated. */
+/** The entry points of the package in `libs/<folder>`, with their supported names. */
 export function entryPointsOf(folder: string): readonly EntryPoint[] {
   const supported = JSON.parse(readText('tools/packing/src/public-api/supported.json')) as Record<string, string[]>;
   const { name, exports } = JSON.parse(readText(`libs/${folder}/package.json`)) as {

@@ -27,9 +27,11 @@ describe('the root package, as installed from git', () => {
     expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it.each(['leader', 'cache', 'raft'])('exports what @quorumkit/%s exports', (library) => {
+  it.each(['leader', 'cache', 'raft'])('exports the public entry points of @quorumkit/%s', (library) => {
     const own = packages.get(`@quorumkit/${library}`);
-    const paths = Object.keys(own?.manifest.exports ?? {}).filter((path) => path !== './package.json');
+    const paths = Object.keys(own?.manifest.exports ?? {}).filter(
+      (path) => path !== './package.json' && !path.startsWith('./internal'),
+    );
 
     for (const path of paths) {
       for (const conditions of [

@@ -1,4 +1,4 @@
-import { releasedMutants, type Mutant } from './mutants.js';
+import type { Mutant } from './mutants.js';
 import { walkLedger } from '../ledger-model/walk-ledger.js';
 import type { RedundantRule } from './redundant-rules.js';
 import { simulate } from './sim-world.js';
@@ -30,10 +30,6 @@ function firstBreach(seed: number, mutant: Mutant): Pick<MutantResult, 'promise'
   if (found === undefined) return undefined;
   const { promise, at, detail } = found;
   return { promise, detail: `seed ${seed} at ${at} ms: ${detail.replaceAll('\n', ' for ')}` };
-}
-
-export function testAllMutants(seedsMax: number): readonly MutantResult[] {
-  return releasedMutants.map((mutant) => testMutant(mutant, seedsMax));
 }
 
 /**

@@ -327,9 +327,3 @@ export const mutants: readonly PlantedBug[] = [
     breaks: /^sessions/,
   }),
 ];
-
-/** The mutants under the names with which they were released, because callers select them by `name`. */
-export const releasedMutants: readonly PlantedBug[] = mutants.map(({ alias, ...bug }) => ({
-  ...bug,
-  name: alias ?? bug.name,
-}));

@@ -47,16 +47,6 @@ describe('a replica whose log server is unreachable at startup', () => {
     expect(reported).toEqual(['refused, try 1']);
   });
 
-  it('reports the problem to the deprecated serverAnswers of an observer', async () => {
-    const { replica, host } = replicaOn({ open: () => Promise.reject(new Error('refused')) });
-    const problems: unknown[] = [];
-
-    await replica.open({ ...host, observer: { serverAnswers: (problem) => problems.push(problem) } });
-    await replica.close();
-
-    expect(problems).toEqual(['refused']);
-  });
-
   it('reports again when the connection error changes, and reports the recovery', async () => {
     let problem: string | undefined = 'nobody listens';
     const {

@@ -63,10 +63,7 @@ export class SharedLogReplica implements GroupEngine {
   private prompts: GroupCalls | undefined;
   /** The position and record of the last log append that `readEnd` has found. */
   private end: { readonly slot: number; readonly record?: LogRecord } = genesis;
-  private readonly health = new ServerHealth((problem) => {
-    this.host?.observer.serverHealth?.(problem);
-    this.host?.observer.serverAnswers?.(problem);
-  });
+  private readonly health = new ServerHealth((problem) => this.host?.observer.serverHealth?.(problem));
 
   constructor(
     private readonly settings: SharedLogMemberSettings,

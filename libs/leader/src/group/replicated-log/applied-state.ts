@@ -21,8 +21,6 @@ export type Applied =
  * exported a log without it would lose that state.
  */
 export interface ExtensionState {
-  /** The value of `AppliedState.jobs`. */
-  readonly jobs?: unknown;
   /** Receives every entry that is not a command. */
   apply(entry: Entry): void;
   /** Returns the fields to append to a snapshot of any version. */
@@ -70,11 +68,6 @@ export class AppliedState {
     private readonly held = new HeldParts(),
   ) {
     this.results = new ResultTable(limits);
-  }
-
-  /** @deprecated Use `LeaderJobs`. */
-  get jobs(): unknown {
-    return this.extension.jobs;
   }
 
   /** The state includes every entry up to and including this index. */

@@ -32,11 +32,6 @@ export class Applier {
     private readonly listener: ApplierListener,
   ) {}
 
-  /** @deprecated Use `AppliedState.appliedIndex`. */
-  get appliedIndex(): number {
-    return this.state.appliedIndex;
-  }
-
   /** The number of committed entries waiting to be applied. */
   get backlog(): number {
     return this.queue.length - this.next;

@@ -283,11 +283,6 @@ export class GroupReplica {
     if (reluctance === 'configured' && driver?.setUnfit !== undefined) driver.quiesce();
   }
 
-  /** @deprecated Use `allowServing`. */
-  openOffice(): void {
-    this.allowServing();
-  }
-
   /** Stops the replica and rejects all waiting callers. Proposals that were already appended end as indeterminate. */
   async stop(): Promise<void> {
     if (!this.opened) return;

@@ -36,15 +36,11 @@ export interface ReplicaObserver {
   otherGroup?(found: OtherGroup): void;
   /** A server responds at a member's URL, but it is not a functioning member. */
   memberRejects?(rejection: MemberRejection): void;
-  /** @deprecated Use `memberRejects`. */
-  memberRefuses?(rejection: MemberRejection & { readonly answer: string }): void;
   /**
    * The server that stores the log (PostgreSQL or etcd) does not respond or rejects writes, for the given reason.
    * Undefined means that it works again.
    */
   serverHealth?(problem: string | undefined): void;
-  /** @deprecated Use `serverHealth`. */
-  serverAnswers?(problem: string | undefined): void;
   /**
    * The server that stores the log (PostgreSQL or etcd) works, but its operator should change something. Each piece of
    * advice is reported once.
@@ -59,9 +55,4 @@ export interface ReplicaObserver {
   messageDropped?(event: { readonly peer: string; readonly messageKind: string; readonly why: string }): void;
   /** Reports an error that no caller can receive, such as a failed hook or an exception in other application code. */
   problem?(what: string, error: unknown): void;
-}
-
-export function reportRejection(observer: ReplicaObserver | undefined, rejection: MemberRejection): void {
-  observer?.memberRejects?.(rejection);
-  observer?.memberRefuses?.({ ...rejection, answer: rejection.response });
 }

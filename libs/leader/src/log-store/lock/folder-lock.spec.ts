@@ -178,25 +178,6 @@ describe('takeFolderLock, which locks a data directory for one process,', () => 
     await expect(take(12)).resolves.toBeDefined();
   });
 
-  it.each([
-    ['askKernelLock', {}],
-    ['askPipeLock', { pipe: 'of-11' }],
-  ])('checks whether the holder is alive with the deprecated %s of a process table', async (method, lock) => {
-    const machine = new Machine();
-    let state = 'held';
-    const take = (pid: number): Promise<FolderLock> =>
-      machine.take(pid, machine.disk, {
-        ...machine.table(pid),
-        takeKernelLock: () => Promise.resolve({ ...lock, release: () => Promise.resolve() }),
-        [method]: () => Promise.resolve(state),
-      });
-    await take(11);
-
-    await expect(take(12)).rejects.toThrow(StoreInUseError);
-    state = 'free';
-    await expect(take(12)).resolves.toBeDefined();
-  });
-
   it('rejects a lock file that it cannot parse', async () => {
     const machine = new Machine();
     machine.disk.overwrite('/data/log.lock-3', Buffer.from('{'));

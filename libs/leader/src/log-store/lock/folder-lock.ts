@@ -177,13 +177,8 @@ async function evidenceOf(options: FolderLockOptions, record: LockRecord, path: 
   // machine's boot, because a newer lock may belong to a virtual machine that shares this machine's folder.
   const wasOwnDisk = record.isOnOwnDisk ?? Date.parse(record.since) < (processes.bootedAt?.() ?? -Infinity);
   return {
-    kernelLock: record.hasKernelLock
-      ? await (processes.queryKernelLock?.(path) ?? processes.askKernelLock?.(path))
-      : undefined,
-    pipeLock:
-      record.pipe === undefined
-        ? undefined
-        : await (processes.queryPipeLock?.(record.pipe) ?? processes.askPipeLock?.(record.pipe)),
+    kernelLock: record.hasKernelLock ? await processes.queryKernelLock?.(path) : undefined,
+    pipeLock: record.pipe === undefined ? undefined : await processes.queryPipeLock?.(record.pipe),
     isOnOwnDisk: wasOwnDisk && (await processes.isOwnDisk?.(folder)) === true,
   };
 }

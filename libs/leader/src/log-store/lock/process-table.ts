@@ -50,10 +50,6 @@ export interface ProcessTable {
   queryKernelLock?(path: string): Promise<'held' | 'free' | undefined>;
   /** Like `queryKernelLock`, but for the named pipe that serves as the lock on Windows. */
   queryPipeLock?(pipe: string): Promise<'held' | 'free' | undefined>;
-  /** @deprecated Use `queryKernelLock`. */
-  askKernelLock?(path: string): Promise<'held' | 'free' | undefined>;
-  /** @deprecated Use `queryPipeLock`. */
-  askPipeLock?(pipe: string): Promise<'held' | 'free' | undefined>;
   /** Whether the folder is on a disk that no other machine can use at the same time. */
   isOwnDisk?(folder: string): Promise<boolean>;
   /** Returns the boot time of this machine, in ms since the Unix epoch. */

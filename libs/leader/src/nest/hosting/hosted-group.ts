@@ -15,10 +15,8 @@ import { GroupLog } from '../../group/replicated-log/group-log.js';
 import { commandsOf } from '../../group/replicated-log/later-command.js';
 import { type GroupReplica, requireOpen } from '../../group/runtime/group-replica.js';
 import { notBegun } from '../../group/runtime/obstacle.js';
-import { reportRejection } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
-import type { ReplicaWithJobs } from '../../jobs/replicated-jobs.js';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
@@ -94,7 +92,7 @@ export class HostedGroup {
     this.jobs = new GroupJobs(replica, name, this.election, jobOptions);
     this.refusals = new MemberRejections(
       () => this.clock.now(),
-      (rejection) => reportRejection(this.replica?.user.observer, rejection),
+      (rejection) => this.replica?.user.observer?.memberRejects?.(rejection),
     );
     this.parts = {
       clock: this.clock,
@@ -105,11 +103,6 @@ export class HostedGroup {
       rejections: this.refusals,
       applicationCheck: new ColocatedApplicationCheck(replica, calls),
     };
-  }
-
-  /** @deprecated Use `peerIdentities`. */
-  get acquaintances(): PeerIdentities | undefined {
-    return this.peerIdentities;
   }
 
   get config(): GroupConfig {
@@ -168,8 +161,8 @@ export class HostedGroup {
   }
 
   /** @internal */
-  get replica(): ReplicaWithJobs | undefined {
-    return this.assembled?.replica as ReplicaWithJobs | undefined;
+  get replica(): GroupReplica | undefined {
+    return this.assembled?.replica;
   }
 
   /**
