@@ -30,7 +30,7 @@ describe('the position in the request log, which release 0.3.0 repeats as an ide
   it('is read from a snapshot', () => {
     const ledger = new JobLedger();
 
-    ledger.restore({ term: 1, previousTerm: 0, sequence: 1, jobs: [], keys: [[positionKey, 7]] });
+    ledger.restore({ term: 1, sequence: 1, jobs: [], keys: [[positionKey, 7]] });
 
     expect(ledger.lastAppliedSlot('3fa9c2d1')).toBe(7);
   });

@@ -107,7 +107,7 @@ export class LeaderModule implements NestModule {
     private readonly discovery: DiscoveryService,
     private readonly scanner: MetadataScanner,
     private readonly modules: ModulesContainer,
-    private readonly application: ApplicationConfig = groups.applicationConfig,
+    private readonly application: ApplicationConfig,
   ) {}
 
   configure(consumer: MiddlewareConsumer): void {

@@ -15,8 +15,6 @@ import {
 
 /** The maximum length, in characters, of the trace headers that are stored in the log. */
 const storedLengthMax = 1024;
-/** The baggage headers of W3C, OpenTracing, Brave and Jaeger. */
-const baggageName = /baggage|^uberctx-/i;
 const suppressedContext = rootContext.setValue(suppressionKey, true);
 
 export interface SpanOptions<T> {
@@ -70,12 +68,9 @@ export function currentStorableTrace(): Record<string, string> | undefined {
   return span === undefined ? undefined : storableTrace(headersOf(rootContext.setValue(spanKey, span)));
 }
 
-/**
- * Returns the trace headers that may be stored in the log. Baggage is filtered out here because members that run
- * release 0.1.2 include Jaeger's baggage in the headers that they send.
- */
+/** Returns the trace headers as they are stored in the log, or undefined if there are none or they are too long. */
 export function storableTrace(headers: object): Record<string, string> | undefined {
-  const kept = Object.entries(headers).filter(([name, value]) => typeof value === 'string' && !baggageName.test(name));
+  const kept = Object.entries(headers).filter(([, value]) => typeof value === 'string');
   return kept.length > 0 && JSON.stringify(kept).length <= storedLengthMax ? Object.fromEntries(kept) : undefined;
 }
 

@@ -26,6 +26,6 @@ export function listsWith(records: Readonly<Record<string, StoredJob>>, now: num
     history,
   }));
   const ledger = new JobLedger();
-  ledger.restore({ term: 1, previousTerm: 0, sequence: 0, keys: [], jobs });
+  ledger.restore({ term: 1, sequence: 0, keys: [], jobs });
   return new JobLists(ledger, group, now);
 }

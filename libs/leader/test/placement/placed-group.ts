@@ -26,8 +26,8 @@ export interface GroupShape {
   readonly kind: 'Raft' | 'listed' | 'unlisted';
   readonly size: number;
   readonly seed: number;
-  /** The members that run a release without measurements. */
-  readonly earlier?: readonly string[];
+  /** The members that take no measurements, as with a custom transport. */
+  readonly unmeasured?: readonly string[];
   /** The members with `lead: false`. */
   readonly neverLead?: readonly string[];
   readonly unfit?: readonly string[];
@@ -198,7 +198,7 @@ export class PlacedGroup extends Machines {
 
   private portsOf(id: string, listed?: readonly MemberOptions[], server?: SharedLogEngine): ReplicaPorts {
     const clock = this.clockOf(id);
-    const placement: ReplicaPorts['placement'] = this.shape.earlier?.includes(id)
+    const placement: ReplicaPorts['placement'] = this.shape.unmeasured?.includes(id)
       ? undefined
       : {
           voters: () => listed,

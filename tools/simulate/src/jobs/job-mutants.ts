@@ -52,7 +52,7 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
       [
         'core/job-ledger.js',
         'if (state === null) {',
-        'if (state === null || (!this.ledgerJobs.has(name) && this.position.previousTerm > 0)) {',
+        'if (state === null || (!this.ledgerJobs.has(name) && this.position.term > 1)) {',
       ],
     ],
   },

@@ -20,7 +20,7 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
 (hasPostgres ? describe : describe.skip)('snapshots in PostgreSQL', () => {
   let server: TestServer;
   let connections: LogConnections;
-  let snapshots: (wholeBytesMax?: number) => PostgresSnapshots;
+  let snapshots: () => PostgresSnapshots;
 
   beforeAll(async () => {
     server = await startPostgres();
@@ -29,8 +29,7 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
     await log.close();
     const options = { address: parsePostgresAddress(server.url), callMs: 30_000, onlyJobs: false };
     connections = new LogConnections(new SharedConnections(options), options);
-    snapshots = (wholeBytesMax) =>
-      new PostgresSnapshots(connections, new PostgresTables('public'), 'orders', wholeBytesMax);
+    snapshots = () => new PostgresSnapshots(connections, new PostgresTables('public'), 'orders');
   });
   afterAll(async () => {
     connections?.close();
@@ -42,19 +41,18 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
       async (queries) => (await queries.query<Row>(`SELECT name, state FROM ${table} ORDER BY name`)).rows,
     );
 
-  it('are stored in a single row that earlier releases can read, with no leftover chunk rows', async () => {
-    await snapshots().save(markAt(1), stateOf('a'));
+  it('are loaded from a single large value, which releases up to 0.10.0 have stored', async () => {
+    const values = ['orders', 10, 3, 1, 's0', stateOf('a')];
+    await connections.writer.write({ text: `INSERT INTO ${table} VALUES ($1, $2, $3, $4, $5, $6)`, values });
 
-    expect(await rows()).toEqual([expect.objectContaining({ name: 'orders', state: stateOf('a') })]);
+    expect(await snapshots().load()).toEqual({ mark: markAt(1), state: stateOf('a') });
   });
 
-  it('are stored in several chunks if they exceed the size limit of a single value', async () => {
-    await snapshots(1000).save(markAt(2), stateOf('b'));
+  it('are stored in several chunks if they are large', async () => {
+    await snapshots().save(markAt(2), stateOf('b'));
 
     expect(await snapshots().load()).toEqual({ mark: markAt(2), state: stateOf('b') });
     expect(await rows()).toHaveLength(1 + 3);
-    // An earlier release cannot load a chunked snapshot and reports its `version`, so that field explains the failure.
-    expect(JSON.parse(String((await rows())[0]?.state)).version).toMatch(/^5 \(in pieces: this release is too old/);
   });
 
   it('are cleaned up on each save, which deletes the chunk rows left by an unfinished save but never those of a newer snapshot', async () => {
@@ -64,8 +62,8 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
       ),
     );
 
-    await snapshots(1000).save(markAt(4), stateOf('c'));
-    await snapshots(1000).save(markAt(3), stateOf('d'));
+    await snapshots().save(markAt(4), stateOf('c'));
+    await snapshots().save(markAt(3), stateOf('d'));
 
     expect(await snapshots().load()).toEqual({ mark: markAt(4), state: stateOf('c') });
     expect((await rows()).filter(({ name }) => !name.startsWith('orders/'))).toHaveLength(2);
@@ -78,5 +76,12 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
     );
 
     await expect(snapshots().load()).rejects.toThrow('Pieces of the snapshot of the first 40 entries are missing');
+  });
+
+  it('leave no chunk behind when a small one replaces a large one', async () => {
+    await snapshots().save(markAt(5), stateOf('e', 10));
+
+    expect(await snapshots().load()).toEqual({ mark: markAt(5), state: stateOf('e', 10) });
+    expect((await rows()).map(({ name }) => name)).toEqual(['orders', 'orders-2']);
   });
 });

@@ -13,14 +13,8 @@ interface FoundSnapshot {
 /** The size of one snapshot chunk. In Base64, it crosses a 1.5 Mbit/s link within the default call timeout. */
 const pieceBytes = 256 * 1024;
 /**
- * Up to this size, a snapshot's chunks are joined into a single column value, which is the format that earlier releases
- * read. PostgreSQL must hold several copies of such a value in memory, and those releases cannot load a much larger one
- * before the timeout.
- */
-const releasedWholeBytesMax = 64 * 1024 * 1024;
-/**
- * The maximum number of queries for reading a snapshot that is stored as one value. The server may have compressed the
- * value, and then decompresses it from the start for each query.
+ * The maximum number of queries for reading a snapshot that is stored as one value, as releases up to 0.10.0 did with
+ * up to 64 MiB. The server may have compressed the value, and then decompresses it from the start for each query.
  */
 const readQueriesMax = 64;
 
@@ -34,13 +28,12 @@ export class PostgresSnapshots {
     private readonly connections: LogConnections,
     private readonly tables: PostgresTables,
     private readonly group: string,
-    private readonly wholeBytesMax = releasedWholeBytesMax,
   ) {}
 
   async save(mark: Mark, state: Uint8Array): Promise<void> {
     const { connections } = this;
-    if (state.length <= pieceBytes) await this.publish(connections.writer, mark, '$6', state);
-    else await connections.inBackground((connection) => this.saveInPieces(connection, mark, state), longTimeoutMs);
+    if (state.length <= pieceBytes) await this.saveOn(connections.writer, mark, state);
+    else await connections.inBackground((connection) => this.saveOn(connection, mark, state), longTimeoutMs);
   }
 
   async load(): Promise<StoredSnapshot | undefined> {
@@ -63,43 +56,41 @@ export class PostgresSnapshots {
     return (await this.find(0))?.mark;
   }
 
-  private async saveInPieces(connection: LogConnection, mark: Mark, state: Uint8Array): Promise<void> {
+  private async saveOn(connection: LogConnection, mark: Mark, state: Uint8Array): Promise<void> {
     const prefix = `${this.group}/${randomUUID()}/`;
+    const stored = state.length <= pieceBytes ? state : await this.savePieces(connection, prefix, mark, state);
+    const isNewest = await this.publish(connection, mark, stored);
+    // Delete the rows of snapshot chunks that are no longer needed, including those of members that crashed mid-save.
+    const superfluous = isNewest ? 'slot <= $3 AND NOT starts_with(name, $2)' : 'starts_with(name, $2)';
+    await connection.write({
+      text: `DELETE FROM ${this.tables.snapshots} WHERE starts_with(name, $1) AND ${superfluous}`,
+      values: [`${this.group}/`, prefix, ...(isNewest ? [mark.slot] : [])],
+    });
+  }
+
+  /** Stores the pieces of a state, and returns the outline that stands for them in the snapshot's row. */
+  private async savePieces(
+    connection: LogConnection,
+    prefix: string,
+    mark: Mark,
+    state: Uint8Array,
+  ): Promise<Uint8Array> {
     for (let start = 0; start < state.length; start += pieceBytes) {
       const values = [nameOf(prefix, start), mark.slot, state.subarray(start, start + pieceBytes)];
       const text = `INSERT INTO ${this.tables.snapshots} VALUES ($1, 0, 0, $2, '', $3)`;
       await connection.write({ text, values });
     }
-    const isWhole = state.length <= this.wholeBytesMax;
-    const joined = `(SELECT string_agg(state, '' ORDER BY name) FROM ${this.tables.snapshots} WHERE starts_with(name, $6))`;
-    const isNewest = isWhole
-      ? await this.publish(connection, mark, joined, prefix)
-      : await this.publish(connection, mark, '$6', encodeOutline({ prefix, bytes: state.length }));
-    // Delete the rows of snapshot chunks that are no longer needed, including those of members that crashed mid-save.
-    const superfluous = isNewest ? `slot <= $3 AND ($4 OR NOT starts_with(name, $2))` : 'starts_with(name, $2)';
-    await connection.write({
-      text: `DELETE FROM ${this.tables.snapshots} WHERE starts_with(name, $1) AND ${superfluous}`,
-      values: [`${this.group}/`, prefix, ...(isNewest ? [mark.slot, isWhole] : [])],
-    });
+    return encodeOutline({ prefix, bytes: state.length });
   }
 
-  /**
-   * Stores the snapshot unless the table has one that is at least as recent, and returns whether it was stored.
-   *
-   * @param state - An SQL expression for the state, in which `$6` is `parameter`.
-   */
-  private async publish(
-    connection: LogConnection,
-    mark: Mark,
-    state: string,
-    parameter: string | Uint8Array,
-  ): Promise<boolean> {
+  /** Stores the snapshot unless the table has one that is at least as recent, and returns whether it was stored. */
+  private async publish(connection: LogConnection, mark: Mark, state: Uint8Array): Promise<boolean> {
     const { index, term, slot, after } = mark;
     const { result } = await connection.write({
-      text: `INSERT INTO ${this.tables.snapshots} AS kept VALUES ($1, $2, $3, $4, $5, ${state}) ON CONFLICT (name) DO UPDATE
+      text: `INSERT INTO ${this.tables.snapshots} AS kept VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (name) DO UPDATE
         SET index = excluded.index, term = excluded.term, slot = excluded.slot, after = excluded.after, state = excluded.state
         WHERE kept.slot < excluded.slot`,
-      values: [this.group, index, term, slot, after, parameter],
+      values: [this.group, index, term, slot, after, state],
     });
     return result.rowCount === 1;
   }

@@ -5,10 +5,7 @@ export interface SnapshotOutline {
   readonly bytes: number;
 }
 
-/**
- * A serialized state starts with its format version. Releases that do not support pieces stop when they read this
- * version, and include it in their error message: "a snapshot of format 5 (…) cannot be read, only formats 1 to 4".
- */
+/** A serialized state starts with its format version. This one marks a placeholder. It is stored, so it cannot change. */
 const version = '5 (in pieces: this release is too old for a state of this size)';
 const beginning = `{"version":${JSON.stringify(version)},`;
 

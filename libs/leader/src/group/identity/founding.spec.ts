@@ -30,7 +30,7 @@ function leaderOf(others: Readonly<Record<string, string | undefined>>) {
 }
 
 describe('the leader of a group that has no group id yet', () => {
-  it('generates a group id when every member runs a release that supports group ids', () => {
+  it('generates a group id when every member has made contact', () => {
     const { founding, status } = leaderOf({ n2: '- http://n2.invalid', n3: '- http://n3.invalid' });
 
     expect(founding.consider({ ...status, committedInTerm: false }, 0)).toBeUndefined();
@@ -38,7 +38,7 @@ describe('the leader of a group that has no group id yet', () => {
     expect(founding.consider(status, 500)).toBeUndefined();
   });
 
-  it('generates no group id until every member has made contact and runs a release that supports group ids', () => {
+  it('generates no group id until every member has made contact', () => {
     const { founding, status } = leaderOf({ n2: '- http://n2.invalid', n3: undefined });
 
     expect(founding.consider(status, 0)).toBeUndefined();

@@ -10,12 +10,8 @@ import { encodeFounding } from '../../wire/group-id/founding-entry.js';
 const tryAgainMs = 1000;
 
 /**
- * Gives a group its id. The leader generates a random id and appends it to the log, once every member runs a release
- * that preserves ids. A member on an earlier release could replace that entry with a snapshot and restart without the
- * id.
- *
- * `ProposeOptions.needs` cannot express this condition. That version number belongs to the application, and a group
- * that only elects a leader has none.
+ * Gives a group its id. The leader generates a random id and appends it to the log, once it has heard from every member.
+ * A snapshot does not contain the id, so the only member that still knows an existing id may be one that is down.
  */
 export class Founding {
   private tryAt = -Infinity;
@@ -43,8 +39,8 @@ export class Founding {
     }
     if (status.role !== 'leader' || !status.committedInTerm || own.id !== own.origin || now < this.tryAt)
       return undefined;
-    // A group that was created from an export has no members without ids, and need not wait for a missing member.
-    if (own.origin === undefined && !this.doAllKnowIds(status)) return undefined;
+    // A group that was created from an export is new, and need not wait for a missing member.
+    if (own.origin === undefined && !this.hasHeardFromAll(status)) return undefined;
     this.tryAt = now + tryAgainMs;
     return encodeFounding(own.origin === undefined ? this.newId() : `${own.origin}-${this.newId()}`);
   }
@@ -55,7 +51,7 @@ export class Founding {
     return others.map((id) => id && this.peerIdentities.groupOf(id)).find((groupId) => groupId !== undefined);
   }
 
-  private doAllKnowIds({ id: self, members }: RaftStatus): boolean {
-    return members.every(({ id }) => id === self || this.peerIdentities.knowsIds(id));
+  private hasHeardFromAll({ id: self, members }: RaftStatus): boolean {
+    return members.every(({ id }) => id === self || this.peerIdentities.hasHeardFrom(id));
   }
 }

@@ -12,6 +12,7 @@ it.each([
     const reports = [...'abc'].map((id) => ({
       ...call(id),
       canLead: true,
+      priority: 1,
       peers: id === 'a' ? [call('b'), call('c')] : [call('a', 3001)],
     }));
     const delays = new OwnDelays();

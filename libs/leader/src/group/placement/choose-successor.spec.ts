@@ -4,11 +4,10 @@ import { chooseSuccessor } from './choose-successor.js';
 it.each([
   ['passes over a member that has not yet read its jobs', true, 'unknown', undefined],
   ['without jobs need not publish any', false, 'unknown', 'b'],
-  ['accepts a member of 0.6.0, which reports no jobs', true, undefined, 'b'],
 ] as const)('a slow leader %s', (_, hasJobs, leaderJobs, successor) => {
   const reports = [
-    { id: 'a', url: 'http://a.invalid', peers: [], canLead: false, serverReadMs: 2000 },
-    { id: 'b', url: 'http://b.invalid', peers: [], canLead: true, serverReadMs: 1, leaderJobs },
+    { id: 'a', url: 'http://a.invalid', peers: [], priority: 1, canLead: false, serverReadMs: 2000 },
+    { id: 'b', url: 'http://b.invalid', peers: [], priority: 1, canLead: true, serverReadMs: 1, leaderJobs },
   ];
 
   expect(chooseSuccessor('a', { reports, memberCount: 2, busyMs: 0, hasJobs })?.id).toBe(successor);
@@ -18,7 +17,7 @@ it.each([
   ['declared', 'b'],
   ['missing', undefined],
 ] as const)('a distant member may succeed unless a quick one lacks the jobs: %s', (leaderJobs, successor) => {
-  const member = { url: 'http://a.invalid', peers: [], canLead: false, leaderJobs: 'declared' } as const;
+  const member = { url: 'http://a.invalid', peers: [], priority: 1, canLead: false, leaderJobs: 'declared' } as const;
   const reports = [
     { ...member, id: 'a', serverCallMs: 2000, serverReadMs: 2000 },
     { ...member, id: 'b', serverCallMs: 310, serverReadMs: 310, canLead: true },

@@ -27,7 +27,7 @@ export function chooseSuccessor(
     members
       .filter(({ canLead, leaderJobs }) => canLead && !(view.hasJobs && leaderJobs === 'unknown'))
       .filter(({ serverReadMs = 0 }) => !hasQuickRival || serverReadMs <= claimReadMsMax)
-      .sort((one, other) => priorityOf(other) - priorityOf(one));
+      .sort((one, other) => other.priority - one.priority);
 
   const connected = ranked(betterConnected(leader, view));
   const reachable = connected.find(({ serverReadMs = 0 }) => serverReadMs < slowReadMs) ?? connected[0];
@@ -36,8 +36,4 @@ export function chooseSuccessor(
     ({ id }) => !betterConnected(id, { ...view, busyMs: 0 }).some((better) => better.canLead || better.id === leader),
   );
   return nearer && { id: nearer.id, reason: 'slow_server' };
-}
-
-export function priorityOf({ priority = 1 }: Measurements): number {
-  return priority;
 }

@@ -121,8 +121,8 @@ describe('a leader stays', () => {
     await expectSettled(group, 20_000);
   });
 
-  it.each(threes)(`if its followers run an earlier release ${inGroup}`, async (shape) => {
-    await expectSettled(await withFault({ ...shape, earlier: ['m2', 'm3'] }, cannotBeCalled('m1')), 20_000);
+  it.each(threes)(`if its followers take no measurements ${inGroup}`, async (shape) => {
+    await expectSettled(await withFault({ ...shape, unmeasured: ['m2', 'm3'] }, cannotBeCalled('m1')), 20_000);
   });
 });
 
@@ -142,7 +142,7 @@ describe.each<[string, (random: () => number) => number]>([
   });
 });
 
-describe.each(['unfit', 'neverLead', 'earlier'] as const)('a member that cannot take over (%s)', (reason) => {
+describe.each(['unfit', 'neverLead', 'unmeasured'] as const)('a member that cannot take over (%s)', (reason) => {
   it.each([...shapes('Raft', 5), ...shapes('listed', 5)])(`is passed over ${inGroup}`, async (shape) => {
     const group = await withFault({ ...shape, [reason]: ['m2'] }, cannotBeCalled('m1'));
 

@@ -4,7 +4,6 @@ import type { Measurements, PeerAddress } from '../../wire/calls/measurements.js
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { advantage, betterConnected, type PlacementView, slowCallMs, slowReadMs } from './better-placed.js';
 import { CallTimer } from './call-timer.js';
-import { priorityOf } from './choose-successor.js';
 import { alertIntervalMs, MeasuredPeer, type MeasurementChannel } from './measured-peer.js';
 import { OwnDelays } from './own-delays.js';
 import { type PlacementDecision, PlacementPolicy } from './placement-policy.js';
@@ -184,7 +183,7 @@ export class PlacementMonitor {
     if (this.peers.has(caller.id) || caller.url === this.replica.config.self.url) return;
     const peers = [...this.peers.values()];
     const isNeeded =
-      caller.canLead && !peers.some(({ latest }) => latest?.canLead && priorityOf(latest) >= priorityOf(caller));
+      caller.canLead && !peers.some(({ latest }) => latest?.canLead && latest.priority >= caller.priority);
     const silent = peers.filter(({ report }) => report === undefined);
     const responding = peers.filter((peer) => !silent.includes(peer));
     if (isNeeded || responding.length < unlistedPeersMax)

@@ -20,7 +20,6 @@ class Run {
   readonly groupIds = new Map<string, string>();
   readonly otherGroups: object[] = [];
   readonly cluster: InMemoryCluster<Notes>;
-  private readonly upgraded = new Set<string>();
   /** The member whose disk fails to store the group's id. */
   private forgetful: string | undefined = 'r1';
   private readonly prng: Prng;
@@ -37,10 +36,7 @@ class Run {
     });
   }
 
-  /** Simulates a rolling upgrade: each start may move a member permanently to a release that checks group ids. */
-  private peerIdentities(id: string, url: string): PeerIdentities | undefined {
-    if (!this.upgraded.has(id) && this.prng.integer(0, 2) > 0) return undefined;
-    this.upgraded.add(id);
+  private peerIdentities(id: string, url: string): PeerIdentities {
     const isNoteLost = this.forgetful === id;
     const identity = new GroupIdentity(this.groupIds.get(id), (groupId) => {
       if (!isNoteLost) this.groupIds.set(id, groupId);
@@ -61,12 +57,7 @@ class Run {
     }
     this.cluster.network.heal();
     this.forgetful = undefined;
-    for (const id of this.cluster.ids) {
-      while (!this.cluster.member(id).isRunning || !this.upgraded.has(id)) {
-        if (this.cluster.member(id).isRunning) await this.cluster.crash(id);
-        await this.cluster.startMember(id);
-      }
-    }
+    for (const id of this.cluster.ids) if (!this.cluster.member(id).isRunning) await this.cluster.startMember(id);
     await this.cluster.crash('r1');
     await this.cluster.startMember('r1');
     await this.clock.until(() => this.cluster.leader !== undefined, 'a leader after the faults', 60_000);

@@ -23,7 +23,7 @@ const bytesPerSchedule = 1024;
  * order to run rarely.
  */
 const trimmedShare = 0.9;
-/** Failure details have their own limit, so that they evict no row, and release 0.6.0 keeps the same rows. */
+/** Failure details have their own limit, so that they evict no row. */
 const allDetailBytesMax = 4 * 2 ** 20;
 const keysMax = 10_000;
 /**
@@ -51,8 +51,6 @@ interface LedgerJob {
 
 export interface JobsSnapshot {
   readonly term: number;
-  /** Only release 0.1.2 reads this field. */
-  readonly previousTerm: number;
   readonly sequence: number;
   readonly jobs: readonly (RecordedJob & { readonly name: string })[];
   readonly keys: readonly (readonly [keyAndJob: string, dueAt: number])[];
@@ -63,7 +61,7 @@ export interface JobsSnapshot {
 export class JobLedger {
   private readonly ledgerJobs = new Map<string, LedgerJob>();
   private keys = new Map<string, number>();
-  private position = { term: 0, previousTerm: 0, sequence: 0 };
+  private position = { term: 0, sequence: 0 };
   private bytes = 0;
   private detailBytes = 0;
   private schedules = 0;
@@ -119,7 +117,7 @@ export class JobLedger {
    */
   apply(term: number, entry: JobsEntry | undefined): void {
     if (term !== this.position.term) {
-      this.position = { term, previousTerm: this.position.term, sequence: 0 };
+      this.position = { term, sequence: 0 };
       this.published = undefined;
     }
     if (entry?.term !== term || this.hasApplied(entry)) return;
@@ -144,8 +142,8 @@ export class JobLedger {
   }
 
   restore(snapshot: JobsSnapshot | undefined): void {
-    const { term = 0, previousTerm = 0, sequence = 0, jobs = [], keys = [] } = snapshot ?? {};
-    this.position = { term, previousTerm, sequence };
+    const { term = 0, sequence = 0, jobs = [], keys = [] } = snapshot ?? {};
+    this.position = { term, sequence };
     const isPosition = ([key]: JobsSnapshot['keys'][number]): boolean => key.endsWith(` ${positionRecord}`);
     const [key, slot = 0] = keys.findLast(isPosition) ?? [];
     this.requestsApplied = key === undefined ? undefined : { log: key.split(' ', 1)[0] as string, slot };

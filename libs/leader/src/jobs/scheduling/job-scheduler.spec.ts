@@ -52,7 +52,7 @@ function group(stored?: object, { commitMs = 0, limits }: GroupOptions = {}) {
     { name: 'mail', state: handler, history: [] },
     { name, state, history: [] },
   ];
-  if (stored !== undefined) ledger.restore({ term: 0, previousTerm: 0, sequence: 0, jobs, keys: [] });
+  if (stored !== undefined) ledger.restore({ term: 0, sequence: 0, jobs, keys: [] });
   const advance = (ms: number): void => time.runUntil(time.now + ms);
   let runtime: JobRuntime | undefined;
   let term = 0;

@@ -36,7 +36,7 @@ it.each([
   [false, 404],
 ])('with measurements: %s, POST /leader/measurements responds with %i', async (measurements, status) => {
   const { url } = await start({ auth: sharedSecret(secret), measurements });
-  const body = JSON.stringify({ id: 'b', url, peers: [], canLead: true });
+  const body = JSON.stringify({ id: 'b', url, peers: [], canLead: true, priority: 1 });
 
   expect((await fetch(`${url}/leader/measurements`, { method: 'POST', headers, body })).status).toBe(status);
 });

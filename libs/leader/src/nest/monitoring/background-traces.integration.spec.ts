@@ -11,7 +11,6 @@ import type { GroupSettings } from '../../group/options/group-settings.js';
 import { currentStorableTrace } from '../../primitives/tracing.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
-import { parseJobCall } from '../../jobs/job-calls.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { temporaryFolder } from '../../../test/after-test.js';
 import { LeaderModule } from '../leader.module.js';
@@ -92,14 +91,6 @@ describe('an idle group in an application with OpenTelemetry instrumentation', (
 });
 
 describe('the trace headers that are stored in the replicated log', () => {
-  it('exclude OpenTelemetry baggage, even if a member on an older release (0.1.2) sends it with a job request', () => {
-    const trace = { 'uber-trace-id': '1:2:0:1', 'uberctx-user': 'ann', 'ot-baggage-user': 'ann', baggage: 'user=ann' };
-
-    const call = parseJobCall({ kind: 'run', job: 'report', key: 'once', timeoutMs: 1, trace });
-
-    expect(call).toHaveProperty('trace', { 'uber-trace-id': '1:2:0:1' });
-  });
-
   it('exclude OpenTelemetry baggage, whichever header names the propagator uses', () => {
     const propagator: TextMapPropagator = {
       inject: (from, carrier, setter) => {

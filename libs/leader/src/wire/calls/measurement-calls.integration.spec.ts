@@ -9,7 +9,7 @@ import { HttpMemberCalls } from './member-calls.js';
 it('exchanges measurements over a connection that opens too slowly for other calls', async () => {
   const server = createServer((request, response) => request.pipe(response));
   const peer = { id: 'a', url: (await listenOnLoopback(server)).replace('127.0.0.1', 'slow.invalid') };
-  const measurements = { ...peer, peers: [], canLead: true };
+  const measurements = { ...peer, peers: [], priority: 1, canLead: true };
   const ordinary = new HttpMemberCalls('main', 'none');
   const channel = new MeasurementCalls(peer, { group: 'main', auth: 'none', introduction: () => undefined });
   // The lookup counts towards the connect timeout. A stalled machine must not end the whole call.

@@ -24,10 +24,9 @@ export interface Measurements extends PeerAddress {
    * slow. Otherwise, in a group without a member list, it states whether its options and jobs allow it to lead.
    */
   readonly canLead: boolean;
-  /** Whether the sender declares the leader's jobs. Release 0.6.0 omits it, and so does a member that may not lead. */
+  /** Whether the sender declares the leader's jobs. A member that may not lead omits it. */
   readonly leaderJobs?: 'declared' | 'missing' | 'unknown' | undefined;
-  /** Release 0.6.0 omits it. */
-  readonly priority?: number | undefined;
+  readonly priority: number;
 }
 
 export type MeasurementsReply =
@@ -38,7 +37,7 @@ export type MeasurementsReply =
   | { readonly kind: 'failed' }
   /** The receiver does not take part, for example because it is another worker on the member's port. */
   | { readonly kind: 'unsupported' }
-  /** The receiver is an earlier release, another process or a proxy that denies the call. */
+  /** The receiver is another process, or a proxy that denies the call. */
   | { readonly kind: 'rejected' };
 
 /** The timeout of an exchange. A failed call counts as having taken this long. */
@@ -46,7 +45,7 @@ export const exchangeTimeoutMs = 3000;
 
 /** Unknown fields are accepted, so that a later release can add some. */
 export function isMeasurements(json: unknown): json is Measurements {
-  const { peers, serverCallMs, serverReadMs, canLead, priority = 0 } = (json ?? {}) as Partial<Measurements>;
+  const { peers, serverCallMs, serverReadMs, canLead, priority } = (json ?? {}) as Partial<Measurements>;
   return (
     isAddress(json) &&
     typeof canLead === 'boolean' &&

@@ -24,7 +24,7 @@ describe('a member that knows the unique id of its Raft group', () => {
   const callers: [string, unknown, boolean][] = [
     ['accepts a caller of its own group', `a ${peerUrl}`, true],
     ['accepts a caller of its own group at an unexpected address', `a ${otherUrl}`, true],
-    ['accepts a caller that runs a release without group ids', undefined, true],
+    ['accepts a caller that names no group', undefined, true],
     ['accepts a caller at the expected address that has not read the group id yet', `- ${peerUrl}`, true],
     ['accepts a caller whose group id differs but is not committed yet', `b? ${peerUrl}`, true],
     ['rejects a caller of another group', `b ${otherUrl}`, false],
@@ -85,7 +85,7 @@ describe('a member that does not know the unique id of its Raft group yet', () =
 
     expect(peerIdentities.header).toBe(`- ${ownUrl}`);
     expect([peerIdentities.groupOf('n2'), peerIdentities.groupOf('n3')]).toEqual(['a', undefined]);
-    expect([peerIdentities.knowsIds('n2'), peerIdentities.knowsIds('n3')]).toEqual([true, false]);
+    expect([peerIdentities.hasHeardFrom('n2'), peerIdentities.hasHeardFrom('n3')]).toEqual([true, false]);
   });
 
   it("reports a group mismatch when a peer of another group rejects its request, and does not remember that peer's group id", () => {

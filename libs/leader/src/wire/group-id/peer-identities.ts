@@ -62,8 +62,8 @@ export class PeerIdentities {
     return encodeIntroduction({ groupId, isSettled, url: this.url });
   }
 
-  /** Whether the last message from `peer` shows that its release is new enough to send the group id header. */
-  knowsIds(peer: string): boolean {
+  /** Whether the last message from `peer` had the group id header. */
+  hasHeardFrom(peer: string): boolean {
     return this.identities.get(peer)?.introduction !== undefined;
   }
 

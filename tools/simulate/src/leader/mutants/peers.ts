@@ -185,10 +185,10 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   {
     name: 'group-id-generated-too-early',
     alias: 'id-drawn-too-early',
-    description: 'A group gets an id that some members cannot store.',
-    rule: 'A group gets its id only when every member runs a release that stores it.',
+    description: 'A group gets a new id although a member that is down may know its old one.',
+    rule: 'A group gets its id only when the leader has heard from every member.',
     where: 'group/identity/founding',
-    edits: [['group/identity/founding.ts', '!this.doAllKnowIds(status)', 'false']],
+    edits: [['group/identity/founding.ts', '!this.hasHeardFromAll(status)', 'false']],
   },
   {
     name: 'other-import-accepted',

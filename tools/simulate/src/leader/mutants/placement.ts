@@ -164,7 +164,7 @@ export const placement = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     description: 'A reserve takes over although a preferred member could.',
     rule: 'The highest priority that qualifies takes over.',
     where: `${withJobs} › highest priority`,
-    edits: [['group/placement/choose-successor.ts', 'priorityOf(other) - priorityOf(one)', '0']],
+    edits: [['group/placement/choose-successor.ts', 'other.priority - one.priority', '0']],
   },
   {
     name: 'successor-is-unreachable',
