@@ -56,8 +56,8 @@ import { until } from '../until.js';
   const dropTables = (schema: string): Promise<unknown> =>
     admin.query(`DROP TABLE ${schema}.quorumkit_log, ${schema}.quorumkit_snapshots, ${schema}.quorumkit_barriers`);
   const remedyIn = (message = ''): string => message.replace(/^.* run: /s, '');
-  /** Puts the database into the state in which the previous release leaves it. */
-  async function startAsPreviousRelease(): Promise<void> {
+  /** Puts the database into the state in which an early release, whose default schema was public, left it. */
+  async function startInPublic(): Promise<void> {
     const log = await opened('jobs', engineOf({ schema: 'public' }));
     await appendFirst(log);
     await admin.query('DROP DOMAIN public.quorumkit_marker');
@@ -149,9 +149,9 @@ import { until } from '../until.js';
     });
   });
 
-  describe('alongside the previous release, which uses the schema public', () => {
+  describe('with tables in the schema public', () => {
     it('keeps using the tables that already exist in public, both for its existing log and for new logs', async () => {
-      await startAsPreviousRelease();
+      await startInPublic();
 
       const log = await opened();
       for (const name of ['jobs.reports', 'jobs.fences.orders', 'other']) await opened(name);
@@ -162,7 +162,7 @@ import { until } from '../until.js';
     });
 
     it("warns when another role can write to the group's existing tables, and suggests SQL that fixes this", async () => {
-      await startAsPreviousRelease();
+      await startInPublic();
       await admin.query(`ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon;
         GRANT ALL ON ALL TABLES IN SCHEMA public TO anon, app`);
       const engine = engineOf({ schema: 'public' });
@@ -174,16 +174,10 @@ import { until } from '../until.js';
       expect((await opened('jobs', engine)).advice).toEqual([]);
     });
 
-    it('prevents the previous release from creating a second set of tables in public', async () => {
-      await opened();
-
-      await expect(admin.query('CREATE TABLE public.quorumkit_log ()')).rejects.toThrow(/already exists/);
-    });
-
     it('warns when a second log with the same group name appears, and rejects instances that start afterwards', async () => {
       const running = await opened();
 
-      await startAsPreviousRelease();
+      await startInPublic();
 
       expect((await running.inspect?.())?.warnings).toEqual([expect.stringContaining('two leaders may be running')]);
       await expect(opened()).rejects.toThrow(SharedLogRefusedError);
@@ -227,8 +221,8 @@ import { until } from '../until.js';
       },
     );
 
-    it('reports data loss instead of creating an empty log if the tables that the previous release created are gone', async () => {
-      await startAsPreviousRelease();
+    it('reports data loss instead of creating an empty log if the tables that an early release created in public are gone', async () => {
+      await startInPublic();
       await opened();
       await dropTables('public');
 

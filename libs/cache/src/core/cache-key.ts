@@ -20,7 +20,7 @@ export type CacheKey = `${string}/${string}`;
 export const cacheKeyLengthMax = 512;
 
 const groupPrefix = 'groups/';
-/** A group name that needs no encoding: it is valid in a header, in a URL, and in the messages of every release. */
+/** A group name that needs no encoding: it is valid in a header, in a URL, and in the messages between instances. */
 const plainGroupName = /^[\x20-\x7e]{1,128}$/;
 
 /** Separates a base key from its variant suffix, such as a user or a language. See also `StoredKey`. */

@@ -45,7 +45,7 @@ export interface HoldOff {
   readonly ms: number;
 }
 
-/** The digest of the new value, for each key that only `set` has changed. Release 0.5.0 ignores it, and removes the key. */
+/** The digest of the new value, for each key that only `set` has changed. */
 export type Digests = Readonly<Record<CacheKey, string | undefined>>;
 
 export interface Invalidation extends PendingInvalidation {

@@ -51,7 +51,7 @@ function missingKey({ paths }: CachedRoute): string {
   return `has no key, and its path (${paths.join(', ')}) cannot be used as one. A path can be the key only if each segment is a literal or a whole parameter, the first segment is a literal, and the handler is not inherited. Give @Cached a key.`;
 }
 
-/** Releases up to 0.4.0 accept any path above a wrapping decorator. Such a route must still start, and runs uncached. */
+/** A route above a wrapping decorator starts even if its path cannot be a key, and runs uncached. */
 function isWrappedWithoutKey({ options, handler }: CachedRoute): boolean {
   return (
     options.key === undefined && handlerOf(options)?.decorated !== handler && pathCollection(options) === undefined

@@ -69,5 +69,5 @@ addEventListener(
 addEventListener('storage', ({ key }) => key === storageKey && loadChoice());
 checkbox.addEventListener('change', saveChoice);
 loadChoice();
-// The checkbox appears only once it works. During a rolling upgrade, the previous release cannot serve this script.
+// The checkbox appears only once it works.
 label.hidden = false;

@@ -94,7 +94,7 @@ it.each<[string, 'current' | 'last', StoredJob]>([
   for (const row of rows) {
     expect({ stack: row.stack, earlierErrors: row.earlierErrors }).toEqual(details);
     expect(JSON.stringify([row, { ...row }, structuredClone(row)])).not.toMatch(/stack|earlierErrors/);
-    // Applications written for 0.7.0 remove the details themselves.
+    // An application may remove the details itself.
     expect([Reflect.set(row, 'stack', undefined), Reflect.deleteProperty(row, 'earlierErrors')]).toEqual([true, true]);
   }
   expect({ ...lists.history({ job: 'sync' })?.[0] }).toMatchObject(details);

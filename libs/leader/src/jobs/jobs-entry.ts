@@ -4,10 +4,7 @@ import type { JobsEntry } from './core/job-record.js';
 
 const prefix = '{"jobs":';
 
-/**
- * Encodes changes to the state of scheduled jobs as the data of a `noop` log entry. Earlier releases that do not
- * persist job state then store and replicate the entry without applying it.
- */
+/** Encodes changes to the state of scheduled jobs as the data of a `noop` log entry. */
 export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
   return Buffer.from(JSON.stringify({ jobs: entry }));
 }
@@ -19,6 +16,7 @@ export function jobsEntryIn({ kind, data }: Entry): JobsEntry | undefined {
   if (!text.startsWith(prefix)) return undefined;
   const { jobs } = JSON.parse(text) as { readonly jobs: JobsEntry };
   if (jobs.requests === undefined) return jobs;
-  // Release 0.3.0 repeats the position in `requests` as changes that create and delete a fake job.
+  // Entries that release 0.3.0 has stored repeat the position in `requests` as changes that create and delete a fake
+  // job.
   return { ...jobs, changes: jobs.changes.filter(({ name }) => name !== positionRecord) };
 }

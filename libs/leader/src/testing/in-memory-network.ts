@@ -25,8 +25,7 @@ export class InMemoryNetwork {
   /**
    * Creates the transport for the member `self`.
    *
-   * @param peerIdentities - Checks the group ids of the member's peers. Omit it to simulate a release without group
-   * ids.
+   * @param peerIdentities - Checks the group ids of the member's peers. Without it, they are not checked.
    */
   transport(self: string, peerIdentities?: PeerIdentities): PeerTransport {
     let own: PeerReceiver | undefined;

@@ -11,7 +11,7 @@ type Entry = readonly [key: string, value: string | Uint8Array];
 
 /**
  * The size in bytes of the chunks into which a snapshot is split. It is about the size of the largest etcd value that
- * the log writes. Earlier releases use the same size.
+ * the log writes.
  */
 const partBytes = 1024 * 1024;
 

@@ -42,13 +42,12 @@ interface Located {
   readonly surveys: readonly SchemaSurvey[];
 }
 
-/** Serializes the creation of tables. Earlier releases take the same lock. */
+/** Serializes the creation of tables. The previous release takes the same lock. */
 const creationLock = 7_214_003;
 const defaultSchemas = [ownSchema, publicSchema];
 const splitLog =
   `the group has one log in the schema ${ownSchema} and another in ${publicSchema}, so two leaders may be ` +
-  'running: stop all instances, and set the schema option to the schema that you want to keep. Members of ' +
-  'earlier releases default to public';
+  'running: stop all instances, and set the schema option to the schema that you want to keep';
 
 /**
  * Finds the schema of a log, and creates the log and its tables if the group is new.

@@ -29,7 +29,7 @@ export function chooseSchema(surveys: readonly SchemaSurvey[]): SchemaChoice {
     if (loss !== undefined) return loss;
     if (place.holds === 'unknown') return { kind: 'unreadable', place };
   }
-  // Prefer existing tables in `public`, because members of earlier releases may use them and look nowhere else.
+  // Prefer existing tables in `public`, so that a database does not get a second set.
   const place =
     surveys.filter(({ tables }) => tables.length > 0).at(-1) ??
     surveys.find(({ mayCreate }) => mayCreate) ??

@@ -54,8 +54,7 @@ async function createTables(queries: Queries, place: SchemaSurvey): Promise<void
       `the schema ${schema} does not exist, and the role ${role} is not allowed to create it`,
       `CREATE SCHEMA ${schema} AUTHORIZATION ${role}`,
     );
-  // With `schema: 'public'`, a dummy type may occupy the log table's name, to keep earlier releases from creating the
-  // table there (see `guardName`). Drop it first.
+  // With `schema: 'public'`, a dummy type may occupy the log table's name (see `guardName`). Drop it first.
   if (place.domains.includes(guardName)) await queries.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
   for (const table of missingTables(place)) {
     const name = qualified(place.schema, table);
@@ -73,8 +72,8 @@ function missingTables({ tables }: SchemaSurvey): readonly TableName[] {
 }
 
 /**
- * Returns the dummy types (PostgreSQL domains) that must be created. `markerName` reveals dropped tables. `guardName`
- * keeps earlier releases from creating tables in `public`, and is not needed if the role may not create objects there.
+ * Returns the dummy types (PostgreSQL domains) that must be created. `markerName` reveals dropped tables, and
+ * `guardName` a dropped schema.
  */
 function missingDomains(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): readonly Domain[] {
   const missing: Domain[] = [];
@@ -92,7 +91,7 @@ function missingDomains(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): 
   if (other?.exists && other.mayCreate && other.tables.length === 0 && !other.domains.includes(guardName))
     missing.push({
       name: qualified(publicSchema, guardName),
-      comment: `The tables of @quorumkit/leader are in the schema ${ownSchema}. Keeps earlier releases from creating a second set here.`,
+      comment: `Lets @quorumkit/leader detect that its schema ${ownSchema} was dropped.`,
     });
   return missing;
 }

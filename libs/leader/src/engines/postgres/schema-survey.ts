@@ -3,7 +3,7 @@ import { qualified, type TableName, tableNames } from './postgres-tables.js';
 
 /** The PostgreSQL schema in which a new replication group creates its tables by default. */
 export const ownSchema = 'quorumkit';
-/** The default schema of earlier releases, and the fallback for a role that may not create a schema. */
+/** The schema of tables that early releases created, and the fallback for a role that may not create a schema. */
 export const publicSchema = 'public';
 
 /**
@@ -13,8 +13,7 @@ export const publicSchema = 'public';
 export const markerName = 'quorumkit_marker';
 /**
  * The name of a dummy type (a PostgreSQL domain) in the `public` schema, created if the tables are in `quorumkit`.
- * Earlier releases look for the tables only in `public`, and would start a second, separate log there. The type
- * prevents that by taking the name of their log table.
+ * It outlives that schema, and so proves that the schema existed.
  */
 export const guardName = 'quorumkit_log';
 /** The name of a domain that marks a schema which the engine chose because the role could use no default schema. */

@@ -38,7 +38,7 @@ describe('a member whose log is on a server', () => {
   it.each<[string, Reports, boolean]>([
     ['may lead without peers', {}, true],
     ['may lead as the only survivor', { b: 'down', c: 'down' }, true],
-    ['may lead among members of a release without ids', { b: null, c: null }, true],
+    ['may lead among members without ids', { b: null, c: null }, true],
     ['may lead in the majority', { b: 'own', c: 'other' }, true],
     ['does not wait for a response that cannot outnumber it', { b: 'own', c: 'hanging' }, true],
     ['waits for a response that could end in a tie', { b: 'down', c: 'hanging' }, false],

@@ -31,7 +31,7 @@ const timeoutMs = 3000;
  * another log would lead that log alone. It may therefore lead only while its id is the most common one.
  *
  * A peer's id counts until the peer reports another, so that an outage of the majority does not release the minority.
- * A peer that has never responded, or whose release reports no id, counts for no group.
+ * A peer that has never responded, or that reports no id, counts for no group.
  */
 export class GroupCensus {
   /** The id of each peer whose first query has ended. It is undefined if the peer has reported none. */

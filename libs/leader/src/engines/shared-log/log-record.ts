@@ -20,7 +20,7 @@ export interface Claimant {
   readonly presence?: Presence;
   /** A public identifier of the secret that signs the member's calls. See `CallAuthenticator.fingerprints`. */
   readonly fingerprint?: string | undefined;
-  /** The member's `SharedLogEngine.applicationSchema`. Records of earlier releases do not have it. */
+  /** The member's `SharedLogEngine.applicationSchema`. Older records do not have it. */
   readonly schema?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed leadership. */
   readonly isReluctant?: true;

@@ -21,10 +21,7 @@ export interface FolderIdentity {
   readonly url?: string | undefined;
 }
 
-/**
- * The JSON file `GROUP.identity` next to the log, which records the member and the group that own the directory. It is
- * a separate file because releases without group ids leave it untouched, whereas they rewrite all other files.
- */
+/** The JSON file `GROUP.identity` next to the log, which records the member and the group that own the directory. */
 export class IdentityFile {
   private readonly path: string;
   private readonly files: FileOps;
@@ -40,8 +37,8 @@ export class IdentityFile {
   }
 
   /**
-   * Reads the file without changing it. Resolves to undefined if the directory is new, or was written by a release
-   * without group ids.
+   * Reads the file without changing it. Resolves to undefined if the directory is new, or is a folder of release 0.1.0,
+   * which has no such file.
    *
    * @throws FolderOfOtherMemberError if the directory belongs to a member other than `member`.
    */

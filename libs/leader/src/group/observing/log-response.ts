@@ -37,8 +37,8 @@ export function logBehind(after: number, { state, running }: GroupReplica): LogP
 }
 
 /**
- * Returns undefined if the response is not a valid log. For example, a release without this route may respond with a
- * web page.
+ * Returns undefined if the response is not a valid log. For example, another server at the URL may respond with a web
+ * page.
  */
 export function parseLogResponse(json: unknown): LogResponse | undefined {
   const { status: given, snapshot, entries } = (json ?? {}) as Partial<LogPart> & { readonly status?: unknown };

@@ -11,7 +11,7 @@ describe('command envelope', () => {
     expect(decoded).toEqual({ stamp, key: 'k'.repeat(255), command, needs: 0 });
   });
 
-  it('uses format 3, which earlier releases cannot read, only for a command that declares a required version', () => {
+  it('uses format 3 only for a command that declares a required version', () => {
     const envelope = { stamp: { wallMs: 1, term: 7, leadingMs: 3 }, key: 'k', commandJson: '[7]' };
 
     const [marked, plain] = [encodeCommand({ ...envelope, needs: 70_000 }), encodeCommand({ ...envelope, needs: 0 })];

@@ -13,8 +13,7 @@ import type { TimeStamp } from './log-time.js';
  * The time stamp and the key are stored with the command, so that every replica applies it at the same log time and
  * under the same key.
  *
- * Version 3 is written only for a command that sets `needs`. Earlier releases cannot read that format and stop at the
- * entry. Otherwise, they would continue without the effect of a command that their state machine does not know.
+ * Version 3 is written only for a command that sets `needs`.
  */
 export interface CommandEnvelope {
   /** When the command was proposed. An entry in format version 1 contains only the wall clock time. */

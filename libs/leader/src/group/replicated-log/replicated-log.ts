@@ -21,9 +21,8 @@ export interface ProposeOptions {
    * The lowest command version (`StateMachine.commands`) that a member must support to apply this command. Defaults to
    * 0, so every member can apply it.
    *
-   * A member with a lower version stops at this entry without changing anything, and so does a member whose release
-   * predates this option. Only the first command of a new kind needs the option, because a member that stops there
-   * never reaches the later ones.
+   * A member with a lower version stops at this entry without changing anything. Only the first command of a new kind
+   * needs the option, because a member that stops there never reaches the later ones.
    */
   readonly needs?: number;
 }

@@ -12,7 +12,7 @@ export interface PeerHistory {
    */
   readonly history: 'unknown' | 'none' | 'some';
   readonly term: number;
-  /** The boot id of the responding process. Undefined if its release does not report one. */
+  /** The boot id of the responding process. */
   readonly bootId?: string | undefined;
   /**
    * The boot ids of the processes that also had no log when the responding process determined that its group was new.

@@ -51,7 +51,7 @@ export class SnapshotTaking implements SnapshotTaker {
     this.schedule.restored(snapshot);
   }
 
-  /** If an import or an old release stored the snapshot in one piece, the next is taken early, to split it up. */
+  /** If the stored snapshot has no parts, as after an import, the next is taken early, to split it up. */
   recovered(snapshot: Snapshot): void {
     const { persistence, held } = this.owner.parts;
     this.schedule.restored(snapshot, { isWhole: persistence.isPossible && held.of(snapshot.data).size === 0 });

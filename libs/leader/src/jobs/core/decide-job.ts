@@ -261,7 +261,7 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, retryDelayMaxMs, 
   const { state } = draft;
   const policy = { retries, retryDelayMs, retryDelayMaxMs, historyMax };
   const isSame = Object.entries(policy).every(([field, value]) => state[field as keyof typeof policy] === value);
-  // Release 0.1.2 treats every schedule as an undeclared job and sets `absentSince`, so that field is cleared too.
+  // A schedule that release 0.1.2 has stored may have `absentSince`, so that field is cleared too.
   if (isSame && state.absentSince === undefined) return;
   draft.set({ ...policy, absentSince: undefined });
   draft.endWaiting(({ attempt }) => attempt > retries, 'cancelled');

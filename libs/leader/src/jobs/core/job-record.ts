@@ -29,10 +29,7 @@ export interface StoredRow {
   readonly retryAt?: number | undefined;
   readonly instance?: string;
   readonly error?: string | undefined;
-  /**
-   * While a retry runs, this field and `earlierErrors` are only in `ownership.previous`. A leader on release 0.6.0 would
-   * otherwise keep them with the next error.
-   */
+  /** While a retry runs, this field and `earlierErrors` are only in `ownership.previous`. */
   readonly stack?: string | undefined;
   readonly earlierErrors?: readonly string[] | undefined;
   readonly reason?: MissedReason;
@@ -41,7 +38,7 @@ export interface StoredRow {
   readonly count?: number | undefined;
   /** The trace context of the caller that requested the run. It is removed when the row becomes final. */
   readonly trace?: Readonly<Record<string, string>> | undefined;
-  /** Which process runs the current attempt. Unset if none is running, or a leader on release 0.1.2 started it. */
+  /** Which process runs the current attempt. Unset if none is running, or release 0.1.2 has stored the row. */
   readonly ownership?: Ownership | undefined;
   /** The schedule's earlier properties, if it changed while this run was unfinished. Removed when the run ends. */
   readonly origin?: RunOrigin | undefined;
@@ -77,13 +74,11 @@ export interface EndedPause {
 
 /**
  * Everything about a job except its history and idempotency keys. A record represents a decorated job, a handler, or
- * one schedule of a handler (see `recordName`). All three have this shape, so that release 0.1.2 stores even the kinds
- * that it does not understand.
+ * one schedule of a handler (see `recordName`). All three have this shape.
  */
 export interface JobState {
   /**
-   * The last term whose leader had this job in its code. Release 0.1.2 reads this field. It is not updated for the
-   * schedules of a `@LeaderJob` handler.
+   * The last term whose leader had this job in its code. It is not updated for the schedules of a `@LeaderJob` handler.
    */
   readonly term: number;
   readonly schedule: Schedule;
@@ -96,7 +91,7 @@ export interface JobState {
   /** The first due time that is not yet recorded as a run or as missed, or null if the schedule has no more. */
   readonly nextDueAt: number | null;
   readonly paused: boolean;
-  /** When the current pause began. Unset if a leader whose release predates this field paused the job. */
+  /** When the current pause began. Unset in a pause that was stored before this field existed. */
   readonly pausedAt?: number | undefined;
   /** Set while the job is paused with `hold`, which keeps its waiting runs until it is resumed. */
   readonly isHeld?: true | undefined;
@@ -142,8 +137,8 @@ export interface JobState {
 }
 
 /**
- * A leader's decision about one job. It contains the whole state instead of a delta. A member that started from an
- * earlier release's snapshot, which has no jobs, therefore has the correct state again after any change.
+ * A leader's decision about one job. It contains the whole state instead of a delta. A member that started from a
+ * snapshot without jobs, as releases before 0.1.2 stored it, therefore has the correct state again after any change.
  */
 export interface JobChange {
   readonly name: string;

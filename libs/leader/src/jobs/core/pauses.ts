@@ -44,7 +44,7 @@ export function settlePauses(draft: JobDraft, { hasRequests }: { readonly hasReq
     draft.set({ resumedAt });
   }
   dropWaiting(draft);
-  // A leader whose release predates `hold` or `pausedAt` does not clear them when it resumes a job.
+  // A stored job still has these fields if a release that predates them has resumed it.
   if (!state.paused && (state.isHeld ?? state.pausedAt) !== undefined)
     draft.set({ isHeld: undefined, pausedAt: undefined });
 }
@@ -64,7 +64,7 @@ function pausesAfter(seenAt: number | undefined, handler: JobState): readonly En
   const { pauses = [], resumedAt = 0, heldUntil } = handler;
   const unseen = pauses.slice(pauses.findLastIndex(({ until }) => until === seenAt) + 1);
   const from = pauses.at(-1)?.until ?? 0;
-  // A leader whose release predates `pauses` records only when the last pause ended.
+  // A job that was stored before `pauses` existed records only when its last pause ended.
   return from === resumedAt
     ? unseen
     : [...unseen, { from, until: resumedAt, isHeld: resumedAt === heldUntil || undefined }];

@@ -99,7 +99,7 @@ export class OtherOwners {
       ended: { outcome: 'interrupted', endedAt: now, error },
       runningAt: -Infinity,
     });
-    // A leader on release 0.1.2 started the attempt, and that release does not report outcomes.
+    // A running row that release 0.1.2 has stored names no process that could report its outcome.
     if (ownership === undefined) return interrupted();
     const ended = this.ends.get(`${ownership.owner.bootId} ${keyOf({ name, start: ownership.start })}`);
     if (ended !== undefined) return { ended, runningAt: ended.outcome === 'notCalled' ? -Infinity : ended.endedAt };

@@ -6,7 +6,7 @@ import { showSchedule } from '../show-job.js';
 import type { JobDeclarations } from './job-declarations.js';
 
 export interface CoverageWithSchedules extends JobCoverage {
-  /** The schedules of the leader's jobs that have no record. Earlier releases store this field, but do not set it. */
+  /** The schedules of the leader's jobs that have no record. Older log entries and snapshots do not have it. */
   readonly schedules?: readonly (readonly [name: string, schedule: Schedule])[];
 }
 

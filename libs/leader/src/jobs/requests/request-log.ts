@@ -35,7 +35,10 @@ const slowReadMs = 100;
 interface StoredRecord {
   /** The number of requests in all batches up to and including the slot `seen`. */
   readonly before: number;
-  /** The last slot that the writer saw. Release 0.3.0 omits it, because for its writers it is the previous slot. */
+  /**
+   * The last slot that the writer saw. In batches that release 0.3.0 has stored, it is unset and means the previous
+   * slot.
+   */
   readonly seen?: number | undefined;
   readonly storedAt: number;
   readonly requests: readonly JobRequest[];

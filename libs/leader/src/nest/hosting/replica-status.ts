@@ -13,7 +13,7 @@ export interface ReplicaStatus {
   readonly term: number;
   readonly role: string;
   readonly leader: { readonly id: string; readonly url: string } | null;
-  /** The value of `ElectionState.serving`, under the name that all releases understand. */
+  /** The value of `ElectionState.serving`. */
   readonly inOffice: boolean;
   readonly firstLogIndex: number;
   readonly lastLogIndex: number;

@@ -14,7 +14,7 @@ const proofLine = new RegExp(`\r\n${socketProofHeader}: ([0-9a-f]{64})(?=\r\n)`,
 
 /**
  * The response to a request that is not authenticated with the group's shared secret. The status is 503 instead of 401,
- * because a follower that runs release 0.1.2 relays it to a client whose own credentials are not at fault.
+ * because the credentials of the client whose request was forwarded are not at fault.
  */
 const rejection = JSON.stringify({
   type: 'about:blank',
@@ -31,8 +31,8 @@ const rejection = JSON.stringify({
  * Additionally serves the application, without TLS, on a socket for other processes on the same host. Any of them can
  * connect, so the first request of a connection must be authenticated with the group's shared secret.
  *
- * Followers that run release 0.1.2 cannot do that, nor can members whose `auth` derives no key. Their requests are
- * served only if the application listens on a TCP port without TLS, which any local process could call anyway.
+ * Members whose `auth` derives no key cannot do that. Their requests are served only if the application listens on a
+ * TCP port without TLS, which any local process could call anyway.
  *
  * @returns The server, or undefined if it would be unable to accept any request.
  */

@@ -165,7 +165,7 @@ describe.each([
 });
 
 describe('the Unix socket that a leader without TLS opens for processes on its host', () => {
-  it("accepts the leader's boot id in place of proof of the shared secret, as followers on version 0.1.2 send it, and rejects a request with neither", async () => {
+  it("accepts the leader's boot id in place of proof of the shared secret, as a follower without a key sends it, and rejects a request with neither", async () => {
     const { leader } = await startPair({ adapter: new ExpressAdapter(), isTls: false, hasSecret: true });
     const socketPath = processSocketOf(leader.bootId);
 

@@ -24,7 +24,7 @@ export interface Obstacle {
 /** The fields of a member's `GET /leader/status` response that a `LeaderDirectory` uses or displays. */
 export interface MemberStatus {
   readonly id: string;
-  /** The boot id of the responding process. Undefined if the member's release does not report it. */
+  /** The boot id of the responding process. */
   readonly bootId?: string | undefined;
   readonly term: number;
   readonly role: string;
@@ -35,43 +35,31 @@ export interface MemberStatus {
   readonly inOffice: boolean;
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
-  /** The member's commit index. Older releases do not report it, nor `appliedIndex` and `storage`. */
+  /** The member's commit index. */
   readonly commitIndex?: number | undefined;
   readonly appliedIndex?: number | undefined;
   /** `full` means that the disk with the member's log has no space left, and `missing` that files of the log are gone. */
   readonly storage?: StoreCondition | undefined;
-  /**
-   * What prevents the member from accepting writes, or null if nothing does. Undefined if its release does not report
-   * it.
-   */
+  /** What prevents the member from accepting writes, or null if nothing does. */
   readonly obstacle?: Obstacle | null | undefined;
-  /**
-   * Whether the member knows that its group has already written log entries. For a member whose release does not report
-   * this, the value is derived from `lastLogIndex`.
-   */
+  /** Whether the member knows that its group has already written log entries. */
   readonly history: 'unknown' | 'none' | 'some';
   /**
    * The `bootId`s of the peers that were found to have no log at the group's very first start, if this member took part
-   * in that start. Undefined if the member's release does not report them.
+   * in that start.
    */
   readonly beganWith?: readonly string[] | undefined;
-  /** The id of the member's group, or null while it has none. Undefined if its release does not have group ids. */
+  /** The id of the member's group, or null while it has none. */
   readonly groupId?: string | null | undefined;
   /** The time since the last contact with a leader in ms, or `Infinity` if there has never been any. */
   readonly leaderContactAgeMs: number;
-  /** Whether the group's log is stored in a database such as PostgreSQL or etcd. Older releases do not report it. */
+  /** Whether the group's log is stored in a database such as PostgreSQL or etcd. */
   readonly sharesLog?: boolean | undefined;
-  /** Whether the member's application has no HTTP server of its own. Undefined if its release does not report it. */
+  /** Whether the member's application has no HTTP server of its own. */
   readonly standalone?: boolean | undefined;
-  /**
-   * The version of the commands that the member's state machine supports (`StateMachine.commands`). Undefined if the
-   * member's release does not report it.
-   */
+  /** The version of the commands that the member's state machine supports (`StateMachine.commands`). */
   readonly commands?: number | undefined;
-  /**
-   * The group's committed membership as far as this member knows it. Null if it is unknown or the member's release does
-   * not report it.
-   */
+  /** The group's committed membership as far as this member knows it. Null if it is unknown. */
   readonly configuration: SettledConfiguration | null;
   /** Why the configuration that the member reported was rejected as invalid. */
   readonly configurationProblem?: string;

@@ -1,9 +1,6 @@
 import type { Entry } from '@quorumkit/raft';
 
-/**
- * Encodes the data of the `noop` entry that assigns a group its id. Releases without group ids store and replicate this
- * entry but skip it when they apply the log, so it does not affect their members.
- */
+/** Encodes the data of the `noop` entry that assigns a group its id. */
 export function encodeFounding(groupId: string): Uint8Array {
   return Buffer.from(JSON.stringify({ groupId }), 'latin1');
 }

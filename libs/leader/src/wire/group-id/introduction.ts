@@ -1,9 +1,6 @@
 import { isGroupId } from './founding-entry.js';
 
-/**
- * The header that identifies the sender's group in each request and response between members. Releases without group
- * ids do not send it.
- */
+/** The header that identifies the sender's group in each request and response between members. */
 export const groupHeader = 'x-leader-group';
 
 /** The content of the `x-leader-group` header: the id of the sender's Raft group, and the sender's address. */

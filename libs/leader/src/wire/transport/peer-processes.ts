@@ -43,7 +43,6 @@ export class PeerProcesses {
 
   /** Records a message from a process that claims to be `peer`. Returns a conflict if one should be reported now. */
   received(peer: string, boot: unknown): SecondProcess | undefined {
-    // Earlier releases do not send a boot id.
     if (typeof boot !== 'string' || boot.length > bootLengthMax) return undefined;
     const sender = this.senders.get(peer);
     if (sender?.boot === boot) return undefined;

@@ -201,8 +201,8 @@ class JobWorld implements SimulatedEnvironment {
   }
 
   /**
-   * Snapshots taken by an earlier release omit the job history. Of the members on such a release, only member `C` takes
-   * snapshots, so that the others keep the history that the simulation checks.
+   * Snapshots that were stored before release 0.1.2 omit the job history. Of the members on such a release, only member
+   * `C` takes snapshots, so that the others keep the history that the simulation checks.
    */
   private takeSnapshots(): void {
     for (const [member, process] of this.processes) {
