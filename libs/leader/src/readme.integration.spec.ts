@@ -9,7 +9,7 @@ import { LeaderCron, LeaderModule } from './index.js';
 class Reports {
   @LeaderCron('0 3 * * *')
   async nightly() {
-    console.log('written by one process, however many there are');
+    console.log('written by the leader only');
   }
 }
 
