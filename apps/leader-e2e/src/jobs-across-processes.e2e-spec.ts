@@ -172,7 +172,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       for (const key of ['first', 'last']) {
         const owner = await beginLongRun(all, key);
         owner.signal('SIGTERM');
-        await fleet.until('it has stopped serving', async () => !(await owner.call<ElectionState>('state')).inOffice);
+        await fleet.until('it has stopped serving', async () => !(await owner.call<ElectionState>('state')).serving);
         await owner.call('open');
         await owner.exited;
         all = without(all, owner);

@@ -126,7 +126,7 @@ async function lead(storage: Storage, provider: Type): Promise<INestApplication>
   app = await NestFactory.create(root, { logger: false, abortOnError: false });
   await app.listen(port, '127.0.0.1');
   const election = app.get<Election>(electionToken(storage.name));
-  await until('the member leads', () => Promise.resolve(election.state().inOffice));
+  await until('the member leads', () => Promise.resolve(election.state().serving));
   return app;
 }
 

@@ -43,6 +43,6 @@ it("the README's example program becomes the leader when the environment sets on
   const election = app.get<Election>(electionToken());
   await until('leadership', () => election.state().serving);
 
-  expect(election.state()).toMatchObject({ group: 'main', id: 'a', serving: true, inOffice: true });
+  expect(election.state()).toMatchObject({ group: 'main', id: 'a', serving: true });
   await app.close();
 });

@@ -55,7 +55,7 @@ class JobsController {
 
   @Post('status')
   status(): object {
-    return { serves: this.election.state().inOffice, ticks: this.ticks };
+    return { serves: this.election.state().serving, ticks: this.ticks };
   }
 
   @Post('hand-over/:to')

@@ -61,7 +61,7 @@ describe('LeaderDirectory (a client that finds the leader of a Raft group)', () 
   it('finds the leader even if every status response arrives after its polling round has timed out', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
-    await clock.until(() => cluster.member('r3').election.state().inOffice, 'a leader');
+    await clock.until(() => cluster.member('r3').election.state().serving, 'a leader');
     calls.statusDelayMs = 70;
     const startedAt = clock.now();
 
@@ -76,7 +76,7 @@ describe('LeaderDirectory (a client that finds the leader of a Raft group)', () 
     directory.start();
     await clock.advance(10_000);
     await cluster.start();
-    await clock.until(() => cluster.member('r3').election.state().inOffice, 'a leader');
+    await clock.until(() => cluster.member('r3').election.state().serving, 'a leader');
     const electedAt = clock.now();
 
     await outcome(clock, directory.ensureLeader());

@@ -29,7 +29,7 @@ export interface ProcessOptions {
    * `node` changes with each start unless you give each instance its own `LEADER_NODE_ID`.
    *
    * - `leader_role`: 1 while this member is the leader.
-   * - `leader_serving`, `leader_in_office`: 1 while it is the [serving](docs/leader/leadership.md#hooks) leader.
+   * - `leader_serving`: 1 while it is the [serving](docs/leader/leadership.md#hooks) leader.
    * - `leader_term`: the current term.
    * - `leader_changes_total`, `leader_elections_total`: leader changes seen, and elections started.
    * - `leader_step_downs_total{reason}`: times that this member stopped leading.
@@ -99,8 +99,6 @@ export interface ProcessOptions {
    * applications that never call `listen`. Default: `listening`.
    */
   readonly serveFrom?: 'listening' | 'bootstrap';
-  /** Alias of `serveFrom`. */
-  readonly takeOffice?: 'listening' | 'bootstrap';
   /**
    * The address on which an application without an HTTP server listens for the other members. Set it if the other
    * members reach this process through a proxy. Default: the host and port of this member's `url`.
@@ -132,13 +130,12 @@ export const soleGroupName = 'main';
 /** Converts single-group options to the form with a `groups` list. Options in that form stay as they are. */
 export function withGroups(options: LeaderModuleOptions | SoleGroupOptions, name = soleGroupName): LeaderModuleOptions {
   if (options.groups !== undefined) return options;
-  const { metrics, logger, onFatal, serveFrom, takeOffice, listen, jobs, groups: _, ...group } = options;
+  const { metrics, logger, onFatal, serveFrom, listen, jobs, groups: _, ...group } = options;
   return {
     ...(metrics !== undefined && { metrics }),
     ...(logger && { logger }),
     ...(onFatal && { onFatal }),
     ...(serveFrom && { serveFrom }),
-    ...(takeOffice && { takeOffice }),
     ...(listen && { listen }),
     ...(jobs && { jobs }),
     groups: [{ name, ...group }],

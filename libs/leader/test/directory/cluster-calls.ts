@@ -28,7 +28,7 @@ export class ClusterCalls implements MemberCalls {
     if (this.statusDelayMs > 0) await this.afterTimeout(this.statusDelayMs);
     const member = this.cluster.member(id);
     if (!member.isRunning) return { kind: 'gone', why: 'connect ECONNREFUSED' };
-    const { term, role, leader, inOffice, lastLogIndex, lastLogTerm } = member.election.state();
+    const { term, role, leader, serving, lastLogIndex, lastLogTerm } = member.election.state();
     const driver = member.replica?.status === undefined ? undefined : member.replica.running;
     const leaderContactAgeMs = driver?.leaderContactAgeMs() ?? Infinity;
     const configuration = driver === undefined || !this.reportsMembers ? null : settledConfigurationOf(driver.status());
@@ -39,7 +39,7 @@ export class ClusterCalls implements MemberCalls {
         term,
         role,
         leader,
-        inOffice,
+        inOffice: serving,
         lastLogIndex,
         lastLogTerm,
         history: 'some',

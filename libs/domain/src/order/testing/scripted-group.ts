@@ -303,7 +303,7 @@ class ScriptedElection extends Election {
       term,
       leader: leader?.id,
       leaderUrl: undefined,
-      inOffice: isLeader,
+      serving: isLeader,
       lastLogIndex: entries.length,
       lastLogTerm: term,
       commitIndex: entries.length,

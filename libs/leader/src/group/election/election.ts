@@ -27,12 +27,9 @@ export interface ElectionState {
   readonly leaderUrl: string | undefined;
   /**
    * True if this member is the leader, has applied all entries of earlier terms, and has finished its `@OnElected`
-   * methods. The package always sets this property. It is optional only so that a test double of `Election` can omit
-   * it.
+   * methods.
    */
-  readonly serving?: boolean;
-  /** An alias of `serving`. */
-  readonly inOffice: boolean;
+  readonly serving: boolean;
   /** The index of the last entry in this member's log, whether or not that entry is committed. */
   readonly lastLogIndex: number;
   /** The term of the last entry in this member's log. */

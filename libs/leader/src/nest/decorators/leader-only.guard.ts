@@ -29,8 +29,7 @@ export class LeaderOnlyGuard implements CanActivate {
       context.getClass(),
     ]);
     const election = this.modules.get<Election>(electionToken(group), { strict: false });
-    // Read `inOffice`, the alias of `serving`, because an application's mock of `Election` may have only the alias.
-    const { id, inOffice: serving, leader, leaderUrl, term } = election.state();
+    const { id, serving, leader, leaderUrl, term } = election.state();
     if (serving && election.isLeader()) return true;
     if (context.getType() !== 'http') {
       const known = leader === undefined || leaderUrl === undefined ? undefined : { id: leader, url: leaderUrl };

@@ -295,7 +295,7 @@ export class HostedGroup {
       term: state.term,
       role: state.role,
       leader: leader === undefined || leaderUrl === undefined ? null : { id: leader, url: leaderUrl },
-      inOffice: state.inOffice,
+      inOffice: state.serving,
       firstLogIndex: this.replica?.status === undefined ? 1 : this.replica.running.status().firstLogIndex,
       lastLogIndex: state.lastLogIndex,
       lastLogTerm: state.lastLogTerm,

@@ -143,19 +143,16 @@ describe('leadership during application startup and shutdown', () => {
     expect(events).toEqual(['bootstrap begins', 'bootstrap ends', 'service destroyed', 'connections destroyed']);
   });
 
-  it.each(['serveFrom', 'takeOffice'])(
-    'leadership hooks run in an application that never calls listen() if it is configured to lead from bootstrap (%s: "bootstrap")',
-    async (option) => {
-      const clock = new ManualClock();
-      const started = await newApplication(clock, { [option]: 'bootstrap' });
-      bootstrap.resolve();
+  it('leadership hooks run in an application that never calls listen() if it is configured to lead from bootstrap', async () => {
+    const clock = new ManualClock();
+    const started = await newApplication(clock, { serveFrom: 'bootstrap' });
+    bootstrap.resolve();
 
-      await started.init();
-      await clock.advance(2500);
+    await started.init();
+    await clock.advance(2500);
 
-      expect(events).toContain('elected');
-    },
-  );
+    expect(events).toContain('elected');
+  });
 
   it('leadership ends before Nest destroys the providers that have leadership hooks, or their dependencies', async () => {
     const clock = new ManualClock();

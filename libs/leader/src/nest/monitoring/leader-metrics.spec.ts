@@ -50,7 +50,6 @@ describe('LeaderMetrics', () => {
 
     expect(text).toContain('leader_role{group="orders",node="a"} 1');
     expect(text).toContain('leader_serving{group="orders",node="a"} 1');
-    expect(text).toContain('leader_in_office{group="orders",node="a"} 1');
     expect(text).toContain('leader_term{group="orders",node="a"} 1');
     expect(text).toContain('leader_applied_index{group="orders",node="a"} 3');
     expect(text).toContain('leader_backlog_bytes{group="orders",node="a"} 0');

@@ -146,9 +146,6 @@ export class LeaderMetrics {
       },
       ({ election }) => Number(election.state().serving),
     );
-    gauge({ name: 'leader_in_office', help: 'Alias of leader_serving' }, ({ election }) =>
-      Number(election.state().serving),
-    );
     gauge({ name: 'leader_term', help: 'Current term of this node' }, ({ election }) => election.state().term);
     gauge(
       { name: 'leader_commit_index', help: 'Last index this node knows to be committed' },

@@ -412,7 +412,6 @@ export class UnknownJobError extends LeaderError {
  * - `declared`: the job cannot be removed, because a running instance declares it.
  * - `backlogFull`: too many stored requests are waiting for a leader.
  * - `earlierRelease`: the leader's release does not support the request.
- * - `leaderUnreachable`: release 0.3.0 could not reach a leader of release 0.2.0. Later releases do not report it.
  * - `noSecret`: the jobs page has guards, but the group has no secret.
  */
 export type JobRefusal =
@@ -423,7 +422,6 @@ export type JobRefusal =
   | 'declared'
   | 'backlogFull'
   | 'earlierRelease'
-  | 'leaderUnreachable'
   | 'noSecret';
 
 /** A `LeaderJobs` call cannot be carried out at present. `reason` gives the cause. Nothing was changed. HTTP 409. */
@@ -446,10 +444,7 @@ export class JobRefusedError extends LeaderError {
       declared: 'is still declared by a running instance: delete it from the code first, or pause it',
       backlogFull:
         'cannot accept the request, because too many stored requests are waiting for a leader: start an instance that can lead',
-      earlierRelease:
-        'has a leader whose release does not record jobs or does not support this request: retry after the upgrade',
-      leaderUnreachable:
-        'has a leader that runs the previous release and cannot be reached at its address: finish the upgrade, or check its LEADER_URL, and set the listen option if the application has no HTTP server',
+      earlierRelease: 'has a leader whose release does not support this request: retry after the upgrade',
       noSecret:
         'has a leader that accepts no requests from other processes, because the jobs page has guards and the group has no secret: set LEADER_SECRET on all members',
     }[reason];

@@ -100,7 +100,7 @@ async function hostModule(hosting: HostedBy, before: (hosted: Hosted) => void): 
   const leaderModule = LeaderModule.forRoot({
     isGlobal: true,
     metrics: false,
-    takeOffice: 'bootstrap',
+    serveFrom: 'bootstrap',
     logger: silent,
     onFatal: hosting.fatal,
     groups: [optionsOf(hosting)],

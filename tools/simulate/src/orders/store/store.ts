@@ -113,7 +113,7 @@ export class Store {
   /** The replica serving as leader in the newest term. */
   get leader(): OrderReplica | undefined {
     return this.replicas
-      .filter((replica) => replica.process.isAlive && replica.state?.inOffice === true)
+      .filter((replica) => replica.process.isAlive && replica.state?.serving === true)
       .sort((left, right) => (right.state?.term ?? 0) - (left.state?.term ?? 0))[0];
   }
 
