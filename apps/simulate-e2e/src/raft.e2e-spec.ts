@@ -11,7 +11,7 @@ const seed = process.env['SIMULATE_SEED'] ?? '1';
 describe('the Raft simulation', () => {
   it(`finds no violation in ${schedules} random schedules that have many faults and operations`, async () => {
     const { exitCode, output } = await runTool([
-      'run',
+      'raft',
       '--schedules',
       String(schedules),
       '--seed',

@@ -20,7 +20,6 @@ import { raftGuarantees } from './raft/guarantees.js';
 export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',
-    aliases: ['run'],
     description: 'The Raft consensus core under random faults.',
     world: 'virtual',
     faults: 'crashes, partitions, lost and delayed messages, faulty disks and clocks, new members',
@@ -105,7 +104,7 @@ export const campaigns: readonly Campaign[] = [
 
 /** @throws UsageError */
 export function campaignCalled(typed: string, among = campaigns, what = 'campaign'): Campaign {
-  const campaign = among.find(({ name, aliases = [] }) => [name, ...aliases].includes(typed));
+  const campaign = among.find(({ name }) => name === typed);
   if (campaign !== undefined) return campaign;
   const names = among.map(({ name }) => name);
   throw unknown(what, typed, names);

@@ -2,8 +2,6 @@
 export interface Rule {
   /** The name of the deliberately injected bug that removes this protocol rule. */
   readonly name: string;
-  /** A former name of the bug, which links may still use. */
-  readonly alias?: string;
   /** The heading under which the rule is listed. */
   readonly subject: string;
   readonly sentence: string;

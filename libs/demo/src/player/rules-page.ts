@@ -33,7 +33,7 @@ export class RulesPage {
 
   private async followAddress(): Promise<void> {
     const name = new URLSearchParams(location.hash.slice(1)).get('rule');
-    const [before, rule] = [this.chosen, this.rules.find((each) => each.name === name || each.alias === name)];
+    const [before, rule] = [this.chosen, this.rules.find((each) => each.name === name)];
     this.chosen = rule;
     this.visit += 1;
     this.player.close();

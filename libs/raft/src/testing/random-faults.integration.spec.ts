@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { runSchedule } from './run-schedule.js';
 
 /**
- * This is a quick check, whereas `npm run simulate -- run` runs thousands of schedules. To replay one seed, run:
+ * This is a quick check, whereas `npm run simulate -- raft` runs thousands of schedules. To replay one seed, run:
  *
  * `RAFT_SEED=4711 npx jest libs/raft/src/testing/random-faults.integration.spec.ts`
  *

@@ -20,7 +20,6 @@ export async function commandsPage(): Promise<string> {
       `${path.length === 0 ? '##' : '###'} ${title}`,
       fenced('text', `${typed.replace('run start', 'start')} ${help.usage}`),
       prose(capitalized(help.description)).replace(/(?<!\.)$/, '.'),
-      help.aliases.length > 0 && `Also available as ${help.aliases.map(code).join(' or ')}.`,
       help.commands.length > 0 && `Commands: ${help.commands.map(link).join(', ')}.`,
       help.parameters.length > 0 &&
         table(

@@ -5,7 +5,6 @@ import { exitWith, workspace } from './workspace.js';
 
 export interface PrintedHelp {
   readonly name: string;
-  readonly aliases: readonly string[];
   readonly usage: string;
   readonly description: string;
   /** The arguments and the options, each with its description. */
@@ -26,7 +25,6 @@ function helpOf(command: Command): PrintedHelp {
   command.outputHelp();
   return {
     name: command.name(),
-    aliases: command.aliases(),
     usage: command.usage(),
     description: command.description(),
     parameters: [

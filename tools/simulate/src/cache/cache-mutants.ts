@@ -7,7 +7,6 @@ import { plantedBugs, theAlgorithm } from './models.js';
 /** The library's planted bugs, in the form in which the simulator lists and runs them. */
 export const cacheMutants: readonly Mutant[] = plantedBugs.map((bug) => ({
   name: bug.name,
-  ...(bug.alias !== undefined && { alias: bug.alias }),
   description: bug.description,
   rule: bug.rule,
   source: 'docs/cache/services.md#invalidation-by-another-service',

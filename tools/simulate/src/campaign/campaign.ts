@@ -9,7 +9,6 @@ import type { Mutant } from '../mutants/mutant.js';
 export interface Campaign {
   /** The name is also the command: `npm run simulate -- <name>`. */
   readonly name: string;
-  readonly aliases?: readonly string[];
   readonly description: string;
   readonly world: 'virtual' | 'live';
   readonly faults: string;

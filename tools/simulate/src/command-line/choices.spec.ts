@@ -13,19 +13,13 @@ describe('the command line of the simulator', () => {
     ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
     ['a substring of their names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
     [
-      'a former name from the cache library',
-      'stores what is below the floor',
-      ['stores a value older than the last invalidation'],
-    ],
-    [
-      'several former names, one of which has a comma',
-      'takes answers of another life of the owner, and without the rule behind it,inner-tells',
+      'several names, one of which has a comma',
+      'accepts responses from another epoch, with the second safeguard also removed,nested-write-invalidates-early',
       [
         'accepts responses from another epoch, with the second safeguard also removed',
         'nested-write-invalidates-early',
       ],
     ],
-    ['a former name', 'till forgets keys', ['session forgets keys']],
   ])('selects the bugs to inject by %s', (_, text, names) => {
     expect(chooseMutants(mutants, text).map(({ name }) => name)).toEqual(names);
   });
@@ -39,11 +33,11 @@ describe('the command line of the simulator', () => {
     [['list', 'cahce'], /Did you mean 'cache'\?/],
     [['mutants', 'evaluate'], /no campaign with planted bugs 'evaluate'/],
     [['mutants', '--only', 'quorum-of-half,no-prevote'], /old-term-commit.*Did you mean 'no-pre-vote'\?/s],
-    [['mutants', '--only', 'doubt forgotten'], /mutants orders --only 'doubt forgotten'/],
+    [['mutants', '--only', 'session forgets keys'], /mutants orders --only 'session forgets keys'/],
     [['order-mutants', '--only', 'nobody'], /no planted bug 'nobody'.*\nNothing was run/s],
-    [['run', '--without', 'Old term commit'], /Did you mean 'old-term-commit'\?/],
-    [['run', '--seed', '4,711'], /whole number from 0 to \d+. Did you mean 4711\?/],
-    [['run', '--seed', ''], /whole number from 0 to \d+. Nothing/],
+    [['raft', '--without', 'Old term commit'], /Did you mean 'old-term-commit'\?/],
+    [['raft', '--seed', '4,711'], /whole number from 0 to \d+. Did you mean 4711\?/],
+    [['raft', '--seed', ''], /whole number from 0 to \d+. Nothing/],
     [['replay', 'seed-12'], /Did you mean 12\?/],
     [['replay', '/no/such/file'], /neither a seed nor a file/],
     [['replay', inWorkspace('pakage.json')], /Did you mean '.*package.json'\?/],

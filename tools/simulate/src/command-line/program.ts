@@ -11,7 +11,7 @@ import { listCommand } from './list-command.js';
 /** Loads the plugins, unless the arguments name a command that works without them. */
 export async function pluginsFor([name = '']: readonly string[]): Promise<readonly Plugin[]> {
   const standalone = [
-    ...ownCampaigns.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
+    ...ownCampaigns.map(({ name }) => name),
     ...['replay', 'known-bugs', 'leader-mutants', 'cache-mutants'],
   ];
   return standalone.includes(name) ? [] : [await loadPlugin('chaos'), await loadPlugin('teach')];
@@ -21,8 +21,7 @@ export async function pluginsFor([name = '']: readonly string[]): Promise<readon
 export async function programFor(args: readonly string[], plugins: readonly Plugin[] = []): Promise<Command> {
   const campaigns = [...ownCampaigns, ...plugins.flatMap((plugin) => plugin.campaigns)];
   const requested = args[0] === 'help' ? args[1] : args[0];
-  const isRequested = (command: Command): boolean =>
-    [command.name(), ...command.aliases()].some((name) => name === requested);
+  const isRequested = (command: Command): boolean => command.name() === requested;
   const program = new Command('simulate')
     .description(
       'Runs the code under injected faults. Exit code 1 if a guarantee was violated, 2 for an invalid command line.',
@@ -32,10 +31,7 @@ export async function programFor(args: readonly string[], plugins: readonly Plug
 
   program.commandsGroup('Campaigns:');
   for (const campaign of campaigns) {
-    const command = program
-      .command(campaign.name)
-      .aliases(campaign.aliases ?? [])
-      .description(campaign.description);
+    const command = program.command(campaign.name).description(campaign.description);
     if (requested !== undefined && !isRequested(command)) continue;
     await (campaign.command === undefined ? defineSchedules(command, campaign) : campaign.command(command));
   }

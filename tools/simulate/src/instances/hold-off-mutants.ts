@@ -51,7 +51,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'late-commit-not-invalidated',
-    alias: 'late-commit-untold',
     likelySeed: 8,
     where: 'quick writer',
     description: 'A write that outlasts its hold-off sends no further invalidation.',
@@ -68,7 +67,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'nested-keys-not-invalidated',
-    alias: 'inner-keys-untold',
     likelySeed: 9,
     where: 'quick writer',
     description: 'A hold-off is assumed to cover the keys that nested writes have added.',
@@ -85,7 +83,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'hold-off-without-write-intent',
-    alias: 'hold-off-unnoted',
     likelySeed: 15,
     where: 'quick writer',
     description: 'The leader keeps no note of a write that uses a hold-off.',
@@ -95,7 +92,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'trusts-undelivered-write-intent',
-    alias: 'trusts-unheard-note',
     likelySeed: 42,
     where: 'cut quick writer',
     description: 'A write relies on a write intent that no leader has received.',
@@ -114,7 +110,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'renews-intent-after-lost-hold-off',
-    alias: 'keeps-standing-note',
     likelySeed: 20,
     where: 'cut quick writer',
     description: 'An instance renews a write intent after a hold-off was lost.',
@@ -132,7 +127,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'unresponsive-peer-ignored',
-    alias: 'silent-peer-untold',
     where: 'severed writer',
     description: 'A write ignores a peer that does not respond.',
     rule: 'When a peer does not respond, the writer lets the leader invalidate it.',
@@ -148,7 +142,6 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'leader-skips-all-peers',
-    alias: 'spares-all-peers',
     where: 'severed writer',
     description: 'The leader skips every lease holder that has an address.',
     rule: 'The leader skips only the lease holders that the request names.',

@@ -50,7 +50,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'confirms-before-acknowledgements',
-      alias: 'waits-for-nobody',
       where: 'interleaved',
       description: 'The leader confirms a write as soon as it has sent the invalidations.',
       rule: 'A write waits for every instance that holds a lease.',
@@ -58,7 +57,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'acknowledges-without-leader',
-      alias: 'goes-on-after-a-lease',
       where: 'cut writer',
       description: 'An instance that cannot reach a leader after its commit waits, and then acknowledges the write.',
       rule: 'Only the current leader confirms a write.',
@@ -66,7 +64,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'running-loads-not-invalidated',
-      alias: 'spares-loads',
       likelySeed: 8,
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
@@ -88,7 +85,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'write-intent-not-recorded',
-      alias: 'notes-nothing',
       likelySeed: 3,
       where: 'lost writer',
       description: 'The leader keeps no note of a write that begins.',
@@ -98,7 +94,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'writes-without-intent',
-      alias: 'writes-unnoted',
       where: 'cut writer',
       description: 'A write runs although no leader has a note of it.',
       rule: 'An instance rejects a write when there is no leader.',
@@ -155,7 +150,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'failed-write-not-invalidated',
-      alias: 'failure-untold',
       likelySeed: 8,
       description: 'A write that throws sends no invalidation.',
       rule: 'A write that throws sends the same invalidations as a write that returns.',
@@ -163,7 +157,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'nested-write-invalidates-early',
-      alias: 'inner-tells',
       likelySeed: 16,
       where: 'interleaved',
       description: 'A nested write invalidates its keys before the outer write commits.',
@@ -172,7 +165,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'nested-write-joins-finished-write',
-      alias: 'inner-joins-the-past',
       likelySeed: 11,
       description: 'A nested write passes its keys to an outer write that has already returned.',
       rule: 'A nested write that outlives the outer write sends its own invalidations.',
@@ -193,7 +185,6 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'forgets-unconfirmed-write',
-      alias: 'owes-nothing',
       where: 'cut writer',
       description: 'An instance forgets a write that no leader confirmed.',
       rule: 'An instance reports an unconfirmed write as soon as there is a new leader.',

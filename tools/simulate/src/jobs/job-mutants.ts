@@ -130,7 +130,6 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
   },
   {
     name: 'run-overlaps-previous-run',
-    alias: 'due-beside-running',
     description: 'A run starts while the previous run is still in progress in another process.',
     rule: 'A due time that occurs during a run is recorded as missed.',
     breaks: 'No Overlap',
@@ -145,7 +144,6 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
   },
   {
     name: 'retry-overlaps-timed-out-attempt',
-    alias: 'retry-beside-timed-out',
     description: 'A retry starts while the method that timed out still runs.',
     rule: 'After a timeout, no attempt starts until the method has returned or thrown.',
     breaks: 'No Overlap',

@@ -4,8 +4,6 @@ export type Edit = readonly [file: string, find: string, replace: string];
 /** A planted bug: one rule that is removed or weakened. */
 export interface Mutant {
   readonly name: string;
-  /** A former name of the mutant that the command line still accepts. */
-  readonly alias?: string;
   /** What the code does with the bug in it. */
   readonly description: string;
   /** The protocol rule that the mutant removes. */

@@ -25,16 +25,13 @@ export function mutantsCommands(campaigns: readonly Campaign[]): readonly Comman
     runMutants(targetsOf(campaigns, names, options.only ?? ''), options);
   return [
     withOptions('mutants', 300)
-      .alias('zoo')
       .description('Plants bugs one at a time and lists what catches each. Exit code 1 if a bug is not caught.')
       .argument('[campaigns...]', 'names of campaigns, or "all"', ['raft'])
       .action(test),
     withOptions('leader-mutants', 300)
-      .alias('leader-zoo')
       .description('Short for: mutants leader')
       .action((options: MutantsOptions) => test(['leader'], options)),
     withOptions('order-mutants', 200)
-      .alias('order-zoo')
       .description('Short for: mutants orders')
       .action((options: MutantsOptions) => test(['orders'], options)),
     withOptions('cache-mutants', 400)
@@ -113,10 +110,10 @@ function targetsOf(campaigns: readonly Campaign[], names: readonly string[], onl
       name === 'all' ? candidates : campaignCalled(name, candidates, 'campaign with planted bugs'),
     ),
   );
-  const homes = candidates.filter(({ mutants }) => mutants.some(({ name, alias }) => only === name || only === alias));
+  const homes = candidates.filter(({ mutants }) => mutants.some(({ name }) => only === name));
   const all = [...chosen].flatMap((campaign) => campaign.mutants.map((mutant) => ({ campaign, mutant })));
   const mutants = all.map(({ mutant }) => mutant);
-  if (homes[0] !== undefined && !mutants.some(({ name, alias }) => name.includes(only) || alias?.includes(only))) {
+  if (homes[0] !== undefined && !mutants.some(({ name }) => name.includes(only))) {
     const suggestion = `mutants ${homes[0].name} --only '${only}'`;
     throw new UsageError(`That bug is planted in another campaign. Did you mean: ${suggestion}? Nothing was run.`);
   }

@@ -74,8 +74,6 @@ export const simulation: Simulation<OrderPlan> = {
     verdict({ totals, failures, cpuSeconds }, { json }) {
       const schedulesPerCpuSecond = totals.schedules / Math.max(cpuSeconds, 0.001);
       const all = addCounts(noTotals(), { ...totals, failed: failures.length, cpuSeconds, schedulesPerCpuSecond });
-      const points = all['points'] as Counts;
-      for (const point of protocolPoints) if ('alias' in point) points[point.alias] = points[point.name] ?? 0;
       const rounded = (_: string, sum: unknown): unknown => (typeof sum === 'number' ? Math.round(sum * 10) / 10 : sum);
       return JSON.stringify(all, rounded, json ? undefined : 2);
     },

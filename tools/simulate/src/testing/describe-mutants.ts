@@ -17,12 +17,10 @@ export function describeMutants(campaigns: readonly Campaign[]): void {
         },
       );
 
-      it('can each be selected by their name and by their former name', () => {
+      it('can each be selected by their name', () => {
         for (const mutant of mutants) {
-          for (const name of [mutant.name, mutant.alias ?? mutant.name]) {
-            expect(mutantCalled(mutants, name)).toBe(mutant);
-            expect(chooseMutants(mutants, name)).toEqual([mutant]);
-          }
+          expect(mutantCalled(mutants, mutant.name)).toBe(mutant);
+          expect(chooseMutants(mutants, mutant.name)).toEqual([mutant]);
         }
       });
 

@@ -21,13 +21,6 @@ describe('the Raft lecture, which shows what breaks without each rule', () => {
     expect(() => taughtCalled('old-term-comit')).toThrow("Did you mean 'old-term-commit'?");
   });
 
-  it('finds a rule by its former name, and passes that name to the player for old links', () => {
-    const names = { name: 'unknown outcome reported as not placed', alias: 'doubt forgotten' };
-
-    expect(taughtCalled(names.alias).mutant.name).toBe(names.name);
-    expect(listRules()).toContainEqual(expect.objectContaining(names));
-  });
-
   it('finds no violation in the correct Raft for any sequence of two simulated actions', async () => {
     const kinds = smallRaft.moves.map(({ kind }) => kind);
 

@@ -99,13 +99,12 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
 function ruleOf({
   subject,
   campaign,
-  mutant: { name, alias, rule, source, file, description, breaks, edits },
+  mutant: { name, rule, source, file, description, breaks, edits },
   chapter,
 }: Taught): Rule {
   const promise = chapter?.harm ?? breaks;
   return {
     name,
-    ...(alias !== undefined && { alias }),
     subject: chapter === undefined ? `${subject.title}: further rules` : subject.title,
     sentence: rule,
     source,

@@ -20,8 +20,6 @@ export interface Mutant {
 }
 
 interface Explanation {
-  /** A former name of the bug that the command line still accepts. */
-  readonly alias?: string;
   /** What the code does with the bug in it. */
   readonly description: string;
   /** The protocol rule that the bug removes. */
@@ -50,8 +48,8 @@ export function mutant(name: string, change: Change): Mutant {
   };
 }
 
-export function plantedBug(name: string, { alias, description, rule, ...change }: Change & Explanation): PlantedBug {
-  return { ...mutant(name, change), ...(alias !== undefined && { alias }), description, rule };
+export function plantedBug(name: string, { description, rule, ...change }: Change & Explanation): PlantedBug {
+  return { ...mutant(name, change), description, rule };
 }
 
 export const theAlgorithm: Mutant = mutant('the algorithm', { breaks: /^$/ });
@@ -61,14 +59,12 @@ const stale = /^S\d/;
 
 export const mutants: readonly PlantedBug[] = [
   plantedBug('stores a value that was invalidated while loading', {
-    alias: 'stores whatever a load brings, whether an invalidation overtook it or not',
     description: 'A cache stores a value that was read before the sale.',
     rule: 'A cache does not store a value that was invalidated while it was loading.',
     frontend: { mayStore: ({ ticket }) => (ticket.shared ? 'stored' : 'private'), mayAnswer: () => true },
     breaks: stale,
   }),
   plantedBug('identifies a load by its key instead of its ticket', {
-    alias: 'knows a load by the placeholder under the key, not by its own identity',
     description: 'An invalidated load is mistaken for a later load of the same key.',
     rule: 'A cache checks each load by its own ticket, not by its key.',
     frontend: {
@@ -78,14 +74,12 @@ export const mutants: readonly PlantedBug[] = [
     breaks: stale,
   }),
   plantedBug('lets a request join an invalidated load', {
-    alias: 'lets those who come after an invalidation join the load from before it',
     description: 'A request that arrives after the sale shares a load from before the sale.',
     rule: 'A request does not join a load that has been invalidated.',
     frontend: { invalidationEndsFlight: () => false, mayAnswer: () => true },
     breaks: stale,
   }),
   plantedBug('starts the lease when the response arrives', {
-    alias: 'counts the lease from the arrival of the answer',
     description: 'A delayed response extends the lease by the length of the delay.',
     rule: 'A lease starts when the cache requested it, not when the response arrived.',
     frontend: { leaseCountsFrom: (_sentAt, receivedAt) => receivedAt },
@@ -98,7 +92,6 @@ export const mutants: readonly PlantedBug[] = [
     breaks: stale,
   }),
   plantedBug('keeps its entries when it registers again', {
-    alias: 'keeps the entries when it registers anew',
     description: 'A cache keeps entries whose invalidations were lost between two sessions.',
     rule: 'A cache that registers again starts empty.',
     frontend: { newSessionStartsEmpty: () => false },
@@ -111,21 +104,18 @@ export const mutants: readonly PlantedBug[] = [
     breaks: stale,
   }),
   plantedBug('joins a running load that began without a lease', {
-    alias: 'joins private loads that are under way',
     description: 'A request shares a load that no invalidation can reach.',
     rule: 'Without a lease, a request can join a load only before the load starts.',
     frontend: { mayJoinPrivate: () => true },
     breaks: stale,
   }),
   plantedBug('has no margin for clock drift', {
-    alias: 'keeps no margin for clocks of different rates',
     description: 'A cache with a slow clock still serves entries after the owner has stopped waiting for it.',
     rule: 'A cache ends its lease early, by a margin for clock drift.',
     frontend: { leaseMargin: () => 0 },
     breaks: stale,
   }),
   plantedBug('acknowledges heartbeat invalidations without applying them', {
-    alias: 'acknowledges what heartbeats bring without applying it',
     description: 'The owner stops waiting for a cache that still has the entry.',
     rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
     frontend: { appliesAnswers: () => false },
@@ -138,7 +128,6 @@ export const mutants: readonly PlantedBug[] = [
     breaks: stale,
   }),
   plantedBug('reads the version when the response is sent', {
-    alias: 'takes the version when the answer is sent',
     description: 'An old value is labelled with a new version.',
     rule: 'A value and its version are read in the same turn of the event loop.',
     flaws: { versionAtSend: true },
@@ -163,63 +152,54 @@ export const mutants: readonly PlantedBug[] = [
     breaks: /^(S\d|liveness)/,
   }),
   plantedBug('evicts the minimum version of a key without raising the global minimum', {
-    alias: 'forgets floors without raising the global floor',
     description: 'A cache forgets an invalidation when its table of floors (minimum versions) is full.',
     rule: 'When a cache evicts the floor (minimum version) of a key, it raises the floor of all keys.',
     frontend: { mergeFloor: (global) => global },
     breaks: stale,
   }),
   plantedBug('ignores the minimum version of a group', {
-    alias: 'forgets that groups have floors',
     description: 'A cache stores a value that was read before its group was invalidated.',
     rule: 'The floor (minimum version) of a group applies to each of its keys.',
     frontend: { floorOf: (floors, key) => floorOf(floors, key) },
     breaks: stale,
   }),
   plantedBug('lets a request join a load whose group was invalidated', {
-    alias: 'lets those who come after the invalidation of a group join a load from before it',
     description: 'A request shares a load that began before its group was invalidated.',
     rule: 'Invalidating a group invalidates every load in flight.',
     frontend: { groupEndsFlights: () => false, mayAnswer: () => true },
     breaks: stale,
   }),
   plantedBug('keeps the variants of an invalidated key', {
-    alias: 'leaves the variants of an invalidated key behind',
     description: 'A cache still serves another variant of the old response.',
     rule: 'An invalidation removes every variant of its key.',
     frontend: { reachesVariants: () => false },
     breaks: stale,
   }),
   plantedBug('serves an invalidated entry while reloading it', {
-    alias: 'serves what was invalidated while it is loaded anew',
     description: 'An invalidated entry is treated as merely expired.',
     rule: 'A cache removes an invalidated entry immediately.',
     frontend: { invalidatedMayLinger: () => true },
     breaks: stale,
   }),
   plantedBug('serves expired entries without a lease', {
-    alias: 'serves what has outlived its time without a lease',
     description: 'A partitioned cache falls back on expired entries.',
     rule: 'A cache serves even expired entries only while it has a lease.',
     frontend: { mayServeStale: () => true },
     breaks: stale,
   }),
   plantedBug('serves entries older than the version that the client requires', {
-    alias: 'serves entries older than what the client has seen acknowledged',
     description: 'A buyer sees the stock from before their own order.',
     rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
     frontend: { meetsMinimum: () => true },
     breaks: stale,
   }),
   plantedBug('lets a client join a load that began before its write', {
-    alias: 'lets a client that has seen a change join a load from before it',
     description: 'A buyer shares a load that began before their own order.',
     rule: 'A shared load must be at least as new as the version that the client requires.',
     frontend: { joinedMeetsMinimum: () => true },
     breaks: stale,
   }),
   plantedBug('renews a lease while an invalidation is overdue', {
-    alias: 'renews leases past an outstanding invalidation',
     description: 'A cache that receives no DELETE requests blocks sales forever.',
     rule: 'The owner does not renew a lease while an invalidation is overdue.',
     owner: { mayRenew: () => true },
@@ -232,70 +212,60 @@ export const mutants: readonly PlantedBug[] = [
     breaks: /^(S\d|liveness)/,
   }),
   plantedBug('stores a value older than the last invalidation', {
-    alias: 'stores what is below the floor',
     description: 'A slow load restores a value that a DELETE has removed.',
     rule: 'A cache does not store a value that is older than the last invalidation of its key.',
     frontend: { mayStore: storeRule(compareVersions, ['floor']) },
     breaks: stale,
   }),
   plantedBug('stores a value that was loaded in another session', {
-    alias: 'stores in one session what belongs to another',
     description: 'A cache stores a value whose invalidation was lost between two sessions.',
     rule: 'A cache stores a value only in the session in which its load began.',
     frontend: { mayStore: storeRule(compareVersions, ['session']) },
     breaks: stale,
   }),
   plantedBug('does not raise the minimum version when a session begins', {
-    alias: 'begins a session below what was announced before its first lease',
     description: 'A new session accepts values whose invalidation it has missed.',
     rule: 'The first lease of a session raises the floor (minimum version) of all keys.',
     frontend: { firstLeaseRaisesFloor: () => false },
     breaks: stale,
   }),
   plantedBug('overwrites a newer value with an older one', {
-    alias: 'puts older values in the place of newer ones',
     description: 'The slower of two loads overwrites the newer value.',
     rule: 'A value replaces only an older one.',
     frontend: { mayStore: storeRule(compareVersions, ['older-than-held']) },
     breaks: /^newest kept/,
   }),
   plantedBug('lets a delayed invalidation remove a newer value', {
-    alias: 'drops newer values for late invalidations',
     description: 'A delayed DELETE removes a value that is newer than the DELETE.',
     rule: 'An invalidation removes only older values.',
     frontend: { outlives: () => false },
     breaks: /^newest kept/,
   }),
   plantedBug('applies an acknowledgement to later writes', {
-    alias: 'counts an acknowledgement for later changes too',
     description: 'The acknowledgement of one DELETE also releases the next sale.',
     rule: 'An acknowledgement covers only the writes up to its version.',
     owner: { covers: () => true },
     breaks: stale,
   }),
   plantedBug('keeps an expired session that missed an invalidation', {
-    alias: 'goes on waiting for who has missed something',
     description: 'Writes wait repeatedly for the same partitioned cache.',
     rule: 'A session ends when its lease expires while an invalidation is unacknowledged.',
     owner: { forgetsWhoMissed: () => false },
     breaks: /^waits of a cut/,
   }),
   plantedBug('grants a lease immediately on registration', {
-    alias: 'grants a lease to whoever registers',
     description: 'Sales wait for leases that the cache never received.',
     rule: 'The owner grants a lease only to a cache that has received a response from it.',
     owner: { registrationGetsLease: () => true },
     breaks: /^waits of a cut/,
   }),
   plantedBug('mistakes a duplicate registration for the original', {
-    alias: 'takes a copy of a registration for the one that found the cache empty',
     description: 'A delayed duplicate of a registration revives a session that has missed invalidations.',
     rule: 'A heartbeat must identify the grant that its registration received.',
     owner: { recognises: () => true },
     breaks: stale,
   }),
   plantedBug('renews a lease after the invalidation queue has overflowed', {
-    alias: 'renews leases although more is outstanding than is remembered',
     description: 'A sale waits for a cache that can no longer catch up.',
     rule: 'The owner does not renew a lease after that cache’s queue of invalidations has overflowed.',
     model: 'ledger',
@@ -303,7 +273,6 @@ export const mutants: readonly PlantedBug[] = [
     breaks: /^order wait/,
   }),
   plantedBug('keeps several sessions for one process', {
-    alias: 'knows several sessions of one process',
     description: 'The owner keeps sessions that the cache has abandoned.',
     rule: 'A registration ends the earlier sessions of its process.',
     model: 'ledger',
@@ -311,7 +280,6 @@ export const mutants: readonly PlantedBug[] = [
     breaks: /^sessions/,
   }),
   plantedBug('ends a session when a different process responds', {
-    alias: 'takes the answer of another process for the end of a session',
     description: 'The owner stops waiting for a process that still serves its entries.',
     rule: 'Only the process that owns a session can end it early.',
     model: 'ledger',
@@ -319,7 +287,6 @@ export const mutants: readonly PlantedBug[] = [
     breaks: stale,
   }),
   plantedBug('waits for a session that a later session has replaced', {
-    alias: 'waits for a session although a later one of its process has answered',
     description: 'The owner waits for a session that has ended.',
     rule: 'A response from a later session of a process ends its earlier session.',
     model: 'ledger',

@@ -33,7 +33,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { mayStore: storeRule(compareVersions, ['private']) } },
     'the floor of the first lease',
     {
-      alias: 'stores loads that began without a lease, and without the rule behind it',
       description: 'A cache stores a value that was read before its first lease.',
       rule: 'A load without a lease is not stored, and the first lease raises the floor (minimum version).',
       frontend: { mayStore: storeRule(compareVersions, ['private']), firstLeaseRaisesFloor: () => false },
@@ -45,7 +44,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { mayStore: storeRule(compareVersions, ['void']) } },
     'a load stores only in its own session',
     {
-      alias: 'stores loads that were under way when the cache was emptied, and without the rule behind it',
       description: 'A load from before the cache was cleared stores its value.',
       rule: 'A cache does not store the result of a voided load, or of a load from another session.',
       frontend: { mayStore: storeRule(compareVersions, ['void', 'session']) },
@@ -57,7 +55,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { flushVoidsLoads: () => false } },
     'a load stores only in its own session',
     {
-      alias: 'lets loads live on when it is emptied, and without the rule behind it',
       description: 'Clearing the cache leaves its running loads valid.',
       rule: 'Clearing the cache voids all loads, and a load is stored only in its own session.',
       frontend: { flushVoidsLoads: () => false, mayStore: storeRule(compareVersions, ['session']) },
@@ -69,7 +66,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { mayStore: storeRule(compareVersions, ['epoch']) } },
     'the version floors for earlier epochs, and the grace period for later ones',
     {
-      alias: 'stores values of another life of the owner, and without the rule behind it',
       description: 'A cache stores a value of any version.',
       rule: 'A value must have the epoch of the lease, and must not be below the floor (minimum version).',
       frontend: { mayStore: storeRule(compareVersions, ['epoch', 'floor']) },
@@ -81,7 +77,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { mayAnswer: () => true } },
     'no later request joins the load',
     {
-      alias: 'answers with a load that was overtaken instead of repeating it, and without the rule behind it',
       description: 'An invalidated load is served to requests that arrived after the write.',
       rule: 'A cache repeats an invalidated load, and no request joins it.',
       frontend: { mayAnswer: () => true, groupEndsFlights: () => false },
@@ -93,7 +88,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { isOfThisSession: () => true } },
     'they are of the epoch of the registration, or their lease is over',
     {
-      alias: 'takes answers that an earlier session was given, and without the rule behind it',
       description: 'A cache uses the lease of an earlier session.',
       rule: 'A response counts only in its own session and epoch.',
       frontend: { isOfThisSession: () => true, isOfThisEpoch: () => true },
@@ -105,7 +99,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { frontend: { isOfThisEpoch: () => true } },
     'the owner ignores heartbeats for another epoch',
     {
-      alias: 'takes answers of another life of the owner, and without the rule behind it',
       description: 'A session outlives a restart of the owner.',
       rule: 'The cache checks the epoch of each response, and the owner checks the epoch of each heartbeat.',
       frontend: { isOfThisEpoch: () => true },
@@ -118,7 +111,6 @@ export const redundantRules: readonly ExplainedRule[] = [
     { owner: { isCurrentEpoch: () => true } },
     'the cache begins a new session when a response has a different epoch',
     {
-      alias: 'has an owner that knows heartbeats meant for another life, and without the rule behind it',
       description: 'A restarted owner renews a lease from before the restart.',
       rule: 'The owner checks the epoch of each heartbeat, and the cache checks the epoch of each response.',
       owner: { isCurrentEpoch: () => true },

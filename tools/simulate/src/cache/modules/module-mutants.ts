@@ -14,7 +14,6 @@ const wiring = mutantsIn(
   [
     {
       name: 'starts the lease when the lease renewer receives the response',
-      alias: 'counts the lease from the arrival of the answer, in the lease renewer',
       description: 'The lease renewer starts the lease when the response arrives.',
       rule: 'A lease starts when the cache requested it, not when the response arrived.',
       edits: [
@@ -27,7 +26,6 @@ const wiring = mutantsIn(
     },
     {
       name: 'skips the invalidations in a heartbeat response',
-      alias: 'acknowledges what a heartbeat’s answer brought and does not apply it',
       description: 'A cache skips the invalidations in a heartbeat response.',
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
@@ -40,7 +38,6 @@ const wiring = mutantsIn(
     },
     {
       name: 'acknowledges invalidations before receiving them',
-      alias: 'acknowledges in a heartbeat what its answer is still to bring',
       description: 'A heartbeat acknowledges invalidations that the cache has not received.',
       rule: 'A cache acknowledges only what it has applied.',
       edits: [
@@ -53,7 +50,6 @@ const wiring = mutantsIn(
     },
     {
       name: 'responds to a DELETE before applying it',
-      alias: 'answers the DELETE before it is applied',
       description: 'An entry is still cached after the response to its DELETE.',
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
@@ -66,7 +62,6 @@ const wiring = mutantsIn(
     },
     {
       name: 'treats a failed DELETE as acknowledged',
-      alias: 'takes any answer to a DELETE for an acknowledgement',
       description: 'A failed DELETE counts as acknowledged, and the sale completes.',
       rule: 'Only a response with status 204 acknowledges a DELETE.',
       edits: [
@@ -80,14 +75,12 @@ const wiring = mutantsIn(
     },
     {
       name: 'ignores the recorded lease duration after a restart',
-      alias: 'waits after a restart for its own lease, whatever is on record',
       description: 'An owner that restarts with a shorter lease duration acknowledges sales too early.',
       rule: 'A restarted owner waits for the longest lease duration that it has recorded.',
       edits: [[publisher, 'this.open(epoch, { graceMs });', 'this.open(epoch);']],
     },
     {
       name: 'grants a lease before recording its duration',
-      alias: 'grants its first lease before that is on record',
       description: 'A restarted owner does not know the duration of its earlier leases.',
       rule: 'The owner records the lease duration before it grants a lease.',
       edits: [[publisher, 'if (longestMs !== recordedMs)', 'if (false)']],
@@ -106,7 +99,6 @@ const wiring = mutantsIn(
     },
     {
       name: 'ignores the version that the client requires',
-      alias: 'takes no notice of what the client has seen acknowledged',
       description: 'The interceptor ignores the version that the client requires.',
       rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
       edits: [
@@ -119,21 +111,18 @@ const wiring = mutantsIn(
     },
     {
       name: 'serves a shared load without checking its version',
-      alias: 'answers who joined a load without a look at what it brought',
       description: 'A buyer shares a load that began before their own order.',
       rule: 'A shared load must be at least as new as the version that the client requires.',
       edits: [[readThrough, 'if (request.round === 2 ||', 'if (true ||']],
     },
     {
       name: 'starts a load without a lease while requests can still join it',
-      alias: 'starts a load at once that others may join until it starts',
       description: 'Requests join a load without a lease after it has already read its value.',
       rule: 'Without a lease, a request can join a load only before the load starts.',
       edits: [[readThrough, 'turn.then(() => this.performLatest(ticket))', 'this.performLatest(ticket)']],
     },
     {
       name: 'keeps using a session that the owner has ended',
-      alias: 'goes on with a session that the owner has voided',
       description: 'A cache never registers again.',
       rule: 'A cache whose session is no longer valid begins a new session.',
       breaks: 'Liveness',

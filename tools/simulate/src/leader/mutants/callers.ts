@@ -6,7 +6,6 @@ const source = 'docs/leader/guarantees.md#guarantees';
 export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }, [
   {
     name: 'unknown-outcome-reported-as-rejected',
-    alias: 'open-outcome-called-refused',
     description: 'A command that may still commit is reported as rejected.',
     rule: 'An appended command has an unknown outcome unless it is known to have been truncated.',
     breaks: 'True Answers',
@@ -21,7 +20,6 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'overwritten-command-reported-as-applied',
-    alias: 'overwritten-called-done',
     description: 'A caller gets the result of another command.',
     rule: 'Another leader’s entry at the same index is not the outcome of a proposal.',
     breaks: 'True Answers',
@@ -36,7 +34,6 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'caller-waits-for-skipped-entry',
-    alias: 'passed-over-waits-on',
     description: 'A caller waits for an entry that will never be applied here.',
     rule: 'A caller whose entry was replaced by a snapshot is told that the outcome is unknown.',
     breaks: 'Liveness',
@@ -51,7 +48,6 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'callers-not-notified-after-transfer',
-    alias: 'hand-over-tells-nobody',
     description: 'After a leader resigns, its callers do not learn their outcomes.',
     rule: 'A leader that resigns waits for the outcomes of its proposals.',
     breaks: 'True Answers',

@@ -20,7 +20,6 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'callers-return-to-deposed-leader',
-    alias: 'leader-of-the-past',
     description: 'Callers go back to a deposed leader.',
     rule: 'A caller does not accept a leader of an earlier term.',
     breaks: 'One Leader',
@@ -44,7 +43,6 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'leader-not-serving',
-    alias: 'leader-not-in-office',
     description: 'Callers go to a leader that does not serve yet.',
     rule: 'A caller accepts a leader only after it has started serving.',
     where: 'directory/decide-leader',
@@ -89,7 +87,6 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'stale-member-list-accepted',
-    alias: 'members-of-the-past',
     description: 'An old list of members replaces a newer one.',
     rule: 'A list of members is never replaced by an older one.',
     where: 'directory/known-members',
@@ -97,7 +94,6 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'membership-change-reported-too-early',
-    alias: 'change-told-too-early',
     description: 'Callers learn of a change that may be undone.',
     rule: 'A membership change is reported only after it is committed.',
     breaks: 'True Answers',

@@ -157,7 +157,6 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'transfer-retried-without-backoff',
-    alias: 'hand-over-never-rests',
     description: 'Failed leadership transfers are retried at a constant rate.',
     rule: 'A failed leadership transfer is retried with increasing delays.',
     breaks: 'Liveness',

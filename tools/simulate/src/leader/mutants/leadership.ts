@@ -6,7 +6,6 @@ const source = 'docs/leader/leadership.md#hooks';
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
   {
     name: 'paused-leader-assumes-leadership',
-    alias: 'leads-by-its-own-word',
     description: 'A leader that was paused believes that it still leads.',
     rule: '`isLeader()` is false on the first call after a pause longer than the lease.',
     where: 'group/runtime/group-replica › returns false from isLeader on the first call',
@@ -55,7 +54,6 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'serving-before-applied',
-    alias: 'office-before-applied',
     description: 'A leader serves from a stale state.',
     rule: 'A leader starts serving only after it has applied every committed entry.',
     where: 'group/election/candidacy',
@@ -63,7 +61,6 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'serving-before-the-first-commit',
-    alias: 'office-before-the-first-commit',
     description: 'A leader serves before it knows what is committed.',
     rule: 'A leader starts serving only after the first entry of its term is committed.',
     where: 'group/election/candidacy',
@@ -71,7 +68,6 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'leadership-passes-while-serving',
-    alias: 'leadership-passes-in-office',
     description: 'A new leader starts while its predecessor is still working.',
     rule: '`@OnDeposed` finishes before leadership is transferred.',
     where: 'group/runtime/group-replica › before leadership is handed over',
@@ -139,7 +135,6 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'interval-outlives-leadership',
-    alias: 'interval-out-of-office',
     description: 'A deposed leader’s intervals keep running.',
     rule: 'Intervals stop when leadership ends.',
     where: 'jobs/nest/leader-intervals',
@@ -153,7 +148,6 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'serving-before-bootstrap',
-    alias: 'office-before-bootstrap',
     description: 'Hooks run in an application that is still starting.',
     rule: 'No hook runs before the application listens.',
     where: 'nest/hosting/leadership-and-bootstrap.integration',

@@ -20,7 +20,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'message-for-another-member-accepted',
-    alias: 'message-of-another-taken',
     description: 'A member accepts messages that are addressed to another member.',
     rule: 'A member rejects a message that is addressed to another member.',
     where: 'wire/transport/http-peer-transport.integration',
@@ -28,7 +27,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'call-from-own-id-accepted',
-    alias: 'own-name-answered',
     description: 'A member responds to another process that uses its id.',
     rule: 'A member rejects a message that is sent with its own id.',
     where: 'wire/transport/http-peer-transport.integration',
@@ -36,7 +34,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'response-from-wrong-member-accepted',
-    alias: 'answer-of-another-taken',
     description: 'Any response is attributed to the member that the request was sent to.',
     rule: 'A response counts only if it comes from the member that the request was sent to.',
     where: 'wire/transport/http-peer-transport.integration',
@@ -53,7 +50,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'unknown-senders-without-bound',
-    alias: 'strangers-without-bound',
     description: 'A member remembers an unlimited number of unknown senders.',
     rule: 'The number of unknown senders that a member responds to is limited.',
     breaks: 'Bounds',
@@ -83,7 +79,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'any-message-version-accepted',
-    alias: 'any-version-spoken',
     description: 'A message of any version is read.',
     rule: 'A message of an unknown version is rejected.',
     where: 'wire/transport/message-codec',
@@ -91,7 +86,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'dropped-connection-treated-as-crash',
-    alias: 'gone-at-the-first-drop',
     description: 'A dropped connection is treated as a crash of the peer.',
     rule: 'One dropped connection does not prove that a process has exited.',
     breaks: 'One Leader',
@@ -100,7 +94,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'partition-treated-as-crash',
-    alias: 'unreachable-is-gone',
     description: 'A partitioned member is treated as crashed.',
     rule: 'An unreachable member is not assumed to have exited.',
     breaks: 'One Leader',
@@ -122,7 +115,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'duplicate-process-not-detected',
-    alias: 'second-process-unheard',
     description: 'Two processes with the same member id are not detected.',
     rule: 'Two processes that alternately send messages as the same member are reported.',
     where: 'wire/transport/peer-processes',
@@ -169,7 +161,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'call-from-another-group-accepted',
-    alias: 'other-group-heard',
     description: 'Calls from another group are accepted.',
     rule: 'Calls from another group are rejected, regardless of the sender that they name.',
     where: 'wire/group-id/peer-identities',
@@ -184,7 +175,6 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'group-id-generated-too-early',
-    alias: 'id-drawn-too-early',
     description: 'A group gets a new id although a member that is down may know its old one.',
     rule: 'A group gets its id only when the leader has heard from every member.',
     where: 'group/identity/founding',

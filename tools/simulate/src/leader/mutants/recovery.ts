@@ -157,7 +157,6 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lock-of-running-process-taken',
-    alias: 'lock-of-the-living-taken',
     description: 'A second process takes a folder that is in use.',
     rule: 'A folder belongs to one running process.',
     breaks: 'Identity',
@@ -174,7 +173,6 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lock-not-rechecked',
-    alias: 'lock-not-looked-at-again',
     description: 'Two processes that take the lock concurrently both continue.',
     rule: 'A process checks again after it creates its lock, and withdraws if another lock has a higher number.',
     breaks: 'Identity',

@@ -6,7 +6,6 @@ const source = 'docs/internals/decisions.md#a-member-with-an-empty-data-folder-q
 export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'member-with-empty-folder-votes',
-    alias: 'empty-folder-takes-part',
     description: 'A member that has lost its folder votes immediately.',
     rule: 'A member with an empty folder queries the other members before it votes.',
     where: 'group/runtime/lost-stores',
@@ -27,7 +26,6 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'existing-log-report-ignored',
-    alias: 'witness-not-believed',
     description: 'A member’s report that it has a log is ignored.',
     rule: 'One member with a log proves that the group exists.',
     where: 'group/runtime/lost-stores',
@@ -90,7 +88,6 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'waiting-member-reports-existing-group',
-    alias: 'waiting-member-says-some',
     description: 'Members of a new group tell each other that it exists.',
     rule: 'A member that is still querying the others reports that it knows of no log.',
     breaks: 'Liveness',

@@ -117,7 +117,6 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'open intents not resumed',
-    alias: 'open intents not taken up',
     description: 'A new leader leaves its predecessor’s orders open.',
     rule: 'A new leader completes the intents that are open in its applied state.',
     likelySeed: 16,
@@ -150,7 +149,6 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'failed batch not retried',
-    alias: 'failed batch not asked again',
     description: 'A leader gives up after one failed call.',
     rule: 'A leader retries the debits of a failed call.',
     likelySeed: 12,
@@ -252,7 +250,6 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'unknown outcome reported as not placed',
-    alias: 'doubt forgotten',
     description: 'An order that may have been placed is reported as not placed.',
     rule: 'The frontend never reports "nothing was placed" after an attempt with an unknown outcome.',
     breaks: 'Nothing Placed',

@@ -22,7 +22,6 @@ const costSource = 'docs/internals/decisions.md#costs-never-raise-the-log-versio
 export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Key' }, [
   {
     name: 'session forgets what it sold',
-    alias: 'till forgets what it sold',
     description: 'A new leader does not learn about sales that were never recorded.',
     rule: 'The catalog keeps the full details of each sale until the order log contains it.',
     likelySeed: 44,
@@ -36,7 +35,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'session forgets keys',
-    alias: 'till forgets keys',
     description: 'A new leader learns about sales, but not about their idempotency keys.',
     rule: 'The catalog keeps the idempotency key of each sale that the order log may lack.',
     likelySeed: 31,
@@ -50,7 +48,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'orders taken before the session is open',
-    alias: 'orders taken before the till is open',
     description: 'A new leader sells again what its predecessor has sold.',
     rule: 'A new leader learns what was sold before it accepts orders.',
     likelySeed: 31,
@@ -66,7 +63,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'earlier sessions go on selling',
-    alias: 'earlier tills go on selling',
     description: 'The catalog sells for a deposed leader.',
     rule: 'The catalog rejects sales from an earlier leader after a new leader has opened its session.',
     breaks: 'Terms Rise',
@@ -83,7 +79,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'session opened before the log is applied',
-    alias: 'till opened before the log is applied',
     description: 'A new leader assumes that all open sales are recorded.',
     rule: 'A new leader applies its log before it looks for sales that are missing from the log.',
     likelySeed: 31,
@@ -97,7 +92,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'concurrent requests with one key both sold',
-    alias: 'key in hand not joined',
     description: 'Two concurrent requests with the same idempotency key both result in a sale.',
     rule: 'Requests with the same idempotency key are one order, even before the log contains it.',
     likelySeed: 2,
@@ -126,7 +120,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'sale retried under a new number',
-    alias: 'unanswered sale asked for under a new number',
     description: 'A leader retries a sale whose response was lost as a new sale.',
     rule: 'A leader retries a sale with the same number until it receives a response.',
     likelySeed: 51,
@@ -146,7 +139,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'unconfirmed sale reported as not placed',
-    alias: 'sale in doubt called not placed',
     description: 'A leader rejects an order that the catalog may have sold.',
     rule: 'When the catalog is down, a leader rejects an order only if no request for it can have reached the catalog.',
     breaks: 'Nothing Placed',
@@ -201,7 +193,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'unresponsive member assumed to be upgraded',
-    alias: 'silent member taken for a new one',
     description: 'An unresponsive member is assumed to be upgraded.',
     rule: 'A member that has never responded is not assumed to support a new field.',
     source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
@@ -368,7 +359,6 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'order in flight reported as not placed',
-    alias: 'asked order called not placed',
     description: 'A leader abandons an order while the catalog is selling it.',
     rule: 'A shopper is told that nothing was placed only if it is certain that nothing was sold.',
     likelySeed: 386,

@@ -39,21 +39,19 @@ export const protocolPoints = [
   { name: 'answer received', where: 'frontend' },
   { name: 'shopper answered', where: 'frontend' },
   { name: 'term begins with open intents', where: 'leader', way: 'intents' },
-  { name: 'session not opened', alias: 'till not opened', where: 'leader' },
-  { name: 'session logged', alias: 'till logged', where: 'catalog' },
-  { name: 'session opened', alias: 'till opened', where: 'leader' },
-  { name: 'session opened with open sales', alias: 'till opened with open sales', where: 'leader' },
+  { name: 'session not opened', where: 'leader' },
+  { name: 'session logged', where: 'catalog' },
+  { name: 'session opened', where: 'leader' },
+  { name: 'session opened with open sales', where: 'leader' },
   { name: 'restock logged', where: 'catalog' },
   { name: 'snapshot taken', where: 'leader' },
 ] as const;
 
 export type ProtocolPoint = (typeof protocolPoints)[number]['name'];
 
-/** Returns the fault injection points whose name or former name (`alias`) satisfies `fits`. */
+/** Returns the fault injection points whose name satisfies `fits`. */
 export function pointsCalled(fits: (name: string) => boolean): readonly ProtocolPoint[] {
-  return protocolPoints
-    .filter((point) => fits(point.name) || ('alias' in point && fits(point.alias)))
-    .map(({ name }) => name);
+  return protocolPoints.filter(({ name }) => fits(name)).map(({ name }) => name);
 }
 
 /** The fault injection points that exist only in the earlier order protocol, with two consensus rounds per order. */

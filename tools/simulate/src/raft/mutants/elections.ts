@@ -124,7 +124,6 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'pre-vote-without-quorum',
-    alias: 'pre-vote-by-own-word',
     description: 'A replica treats its own pre-vote as a majority.',
     rule: 'A pre-vote needs a majority, as an election does.',
     source: 'dissertation §9.6',
@@ -151,7 +150,6 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'stale-nomination-accepted',
-    alias: 'nomination-of-the-past',
     description: 'A delayed nomination starts an election.',
     rule: 'A replica ignores a nomination that is based on an earlier term.',
     edits: [[nomination, 'if (observedTerm < raft.term)', 'if (false)']],
@@ -185,7 +183,6 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'late-vote-response-starts-election',
-    alias: 'hurry-despite-leader',
     description: 'A delayed vote response makes the follower of a working leader start an election.',
     rule: 'A vote response starts no new election if the replica has found a leader in the meantime.',
     edits: [
@@ -198,7 +195,6 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'crashed-leader-lease-awaited',
-    alias: 'gone-leader-is-owed',
     description: 'Followers wait for the lease of a leader that they know has crashed.',
     rule: 'Followers do not wait for the lease of a leader whose process has exited.',
     breaks: 'Liveness',

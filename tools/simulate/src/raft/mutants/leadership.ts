@@ -199,7 +199,6 @@ export const leadership = mutantsIn('libs/raft/dist', { source, breaks: 'Leaders
   },
   {
     name: 'leadership-offers-without-backoff',
-    alias: 'vain-offers-for-ever',
     description: 'A leader keeps offering leadership at the same rate to a replica that cannot win.',
     rule: 'After a failed transfer, a leader waits twice as long before it offers leadership to that replica again.',
     breaks: 'Stable Leader',

@@ -75,7 +75,6 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'late-response-counts-as-available',
-    alias: 'present-by-a-late-answer',
     description: 'Delayed responses make crashed members appear available.',
     rule: 'A membership change needs a majority that has responded to recent requests.',
     breaks: 'Liveness',

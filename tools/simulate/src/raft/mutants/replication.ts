@@ -185,7 +185,6 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'follower-latency-not-measured',
-    alias: 'late-answers-teach-nothing',
     description: 'A leader never learns that a follower has a high latency.',
     rule: 'A leader also measures the round-trip time of responses that arrive after their timeout.',
     source: 'dissertation §10.2.2',
@@ -194,7 +193,6 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'resend-timeout-never-grows',
-    alias: 'patience-never-learned',
     description: 'A leader resends entries faster than the follower can respond.',
     rule: 'A leader waits longer before it resends entries to a follower that responds slowly.',
     source: 'dissertation §10.2.2',
@@ -209,7 +207,6 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'returning-follower-not-probed',
-    alias: 'who-is-back-is-not-asked',
     description: 'An idle leader never notices that a follower has lost entries.',
     rule: 'When a follower returns, the leader checks that it still has the entries that it acknowledged.',
     breaks: 'Liveness',
