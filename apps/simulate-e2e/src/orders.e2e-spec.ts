@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { orderFaultKinds } from '@toystore/simulate/orders/schedule/generate-order-faults';
 import { firstSeedWithRefusals } from '@toystore/simulate/orders/schedule/generate-refusals';
 import { firstSeedWithSlowness } from '@toystore/simulate/orders/schedule/generate-slowness';
 import { firstSeedWithStandBys } from '@toystore/simulate/orders/schedule/generate-stand-bys';
+import { protocolPoints } from '@toystore/simulate/orders/store/protocol-points';
+import { storeEvents } from '@toystore/simulate/orders/store/store-events';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 /**
@@ -17,61 +20,49 @@ const variantSchedules = Math.ceil(schedules / 6);
 /** Limits `simulate order-points` to the fault injection points whose names contain this text. */
 const points = process.env['SIMULATE_ORDER_POINTS'] ?? '';
 
+type Totals = Record<'faults' | 'points' | 'happened', Readonly<Record<string, number>>>;
+
+/** Runs the schedules, asserts that they violate no guarantee, and returns what they counted. */
+async function totalsOf(count: number, ...flags: string[]): Promise<Totals> {
+  const { exitCode, output, errorOutput } = await runTool(['orders', '--json', '--schedules', String(count), ...flags]);
+  expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
+  return (JSON.parse(output) as { readonly totals: Totals }).totals;
+}
+
 describe('the random fault schedules of the order service simulation', () => {
   it('violate no guarantee when the Raft groups run without Nest, and cover every fault and protocol step', async () => {
-    const { exitCode, output, errorOutput } = await runTool(['orders', '--schedules', String(schedules)]);
+    const { faults, points, happened } = await totalsOf(schedules);
 
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
-    const { faults, points, happened } = JSON.parse(output) as Record<
-      'faults' | 'points' | 'happened',
-      Readonly<Record<string, number>>
-    >;
-    // A count of 0 means that no schedule exercised that fault, fault injection point or event.
-    expect(Object.entries({ ...faults, ...points, ...happened }).filter(([, count]) => count === 0)).toEqual([]);
+    expect(orderFaultKinds.filter((kind) => !faults[kind])).toEqual([]);
+    expect(protocolPoints.filter(({ name }) => !points[name])).toEqual([]);
+    expect(storeEvents.filter((event) => !happened[event])).toEqual([]);
   });
 
   it('violate no guarantee while connections are refused', async () => {
-    const { exitCode, output, errorOutput } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithRefusals), '--schedules', String(variantSchedules)],
-    ]);
+    const { faults } = await totalsOf(variantSchedules, '--seed', String(firstSeedWithRefusals));
 
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
-    const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
     expect(faults['refuse']).toBeGreaterThan(variantSchedules);
   });
 
   it('violate no guarantee while leadership moves among three catalog replicas', async () => {
-    const { exitCode, output, errorOutput } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithStandBys), '--schedules', String(variantSchedules)],
-    ]);
+    const { faults } = await totalsOf(variantSchedules, '--seed', String(firstSeedWithStandBys));
 
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
-    const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
     expect(faults['hand the catalog over']).toBeGreaterThan(variantSchedules);
   });
 
   it('violate no guarantee and fail no request during lasting slowness', async () => {
-    const { exitCode, output, errorOutput } = await runTool([
-      ...['orders', '--seed', String(firstSeedWithSlowness), '--schedules', String(variantSchedules)],
-    ]);
+    const { faults } = await totalsOf(variantSchedules, '--seed', String(firstSeedWithSlowness));
 
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
-    expect(Object.keys(JSON.parse(output).faults)).toEqual(expect.arrayContaining(['slow links', 'slow reads']));
+    expect(Object.keys(faults)).toEqual(expect.arrayContaining(['slow links', 'slow reads']));
   });
 
   it('violate no guarantee while prices change', async () => {
-    const { exitCode, errorOutput } = await runTool(['orders', '--prices', '--schedules', String(variantSchedules)]);
-
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
+    await totalsOf(variantSchedules, '--prices');
   });
 
   it("violate no guarantee when the Raft groups run inside Nest's LeaderModule", async () => {
-    const { exitCode, output, errorOutput } = await runTool([
-      ...['orders', '--module', '--schedules', String(moduleSchedules)],
-    ]);
+    const { points } = await totalsOf(moduleSchedules, '--module');
 
-    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
-    const { points } = JSON.parse(output) as { readonly points: Readonly<Record<string, number>> };
     expect(points['record committed']).toBeGreaterThan(moduleSchedules);
   });
 });

@@ -6,9 +6,9 @@ import { generateOrderPlan } from '@toystore/simulate/orders/schedule/generate-o
 import { mutantCalled } from '@toystore/simulate/mutants/choose';
 import { plant } from '@toystore/simulate/mutants/plant';
 import { orderMutants } from '@toystore/simulate/orders/mutants/order-mutants';
+import type { Breach } from '@toystore/simulate/campaign/campaign';
 import { readReplayFile } from '@toystore/simulate/campaign/replay-file';
 import type { OrderPlan } from '@toystore/simulate/orders/schedule/order-plan';
-import type { OrderFailure } from '@toystore/simulate/orders/schedule/plan-outcome';
 import { type Finished, runTool } from '@toystore/simulate/testing/run-tool';
 
 describe('a simulation run of orders and faults that fails because of an injected bug', () => {
@@ -17,7 +17,7 @@ describe('a simulation run of orders and faults that fails because of an injecte
   const seed = 29;
   let folder: string;
   let campaign: Finished;
-  let file: { plan: OrderPlan; failure: OrderFailure; traceDigest: string; script: string[] };
+  let file: { plan: OrderPlan; failure: Breach; digest: string; script: string[] };
   let path: string;
 
   beforeAll(async () => {
@@ -34,7 +34,7 @@ describe('a simulation run of orders and faults that fails because of an injecte
     expect(campaign.exitCode).toBe(1);
     expect(campaign.text).toContain(`npm run simulate -- orders --replay ${path}`);
     expect(campaign.text).toMatch(/→ catalog POST \/debits/);
-    expect(file.failure.rule).toBe('Sold Once');
+    expect(file.failure.promise).toBe('Sold Once');
   });
 
   it('is shrunk to the few faults and orders that cause the failure', () => {
@@ -51,7 +51,7 @@ describe('a simulation run of orders and faults that fails because of an injecte
 
     expect(exitCode).toBe(1);
     expect(text).toContain(`BROKEN: Sold Once, ${file.failure.detail}`);
-    expect(text).toContain(`trace ${file.traceDigest};`);
+    expect(text).toContain(`trace ${file.digest};`);
   });
 
   it('passes when it is replayed without the bug', async () => {

@@ -43,13 +43,6 @@ export interface Simulation<Plan = unknown> {
   readonly scenarios?: readonly Scenario[];
   /** Scripted scenarios that a mutation run tries if no random schedule has caught the mutant. */
   lastResort?(seed: number): readonly Scenario[];
-  /** Custom output, for a simulation whose JSON format has been released and differs from the default. */
-  readonly format?: {
-    /** Formats the overall result of the simulation runs. Return undefined to use the default format. */
-    verdict(verdict: Verdict, options: { readonly json: boolean }): string | undefined;
-    /** Returns the name of a replay file and its additional fields. */
-    file(plan: Plan, outcome: Outcome): { readonly name: string; readonly fields: object };
-  };
 }
 
 export interface RunOptions {

@@ -18,9 +18,16 @@ describe('a replay file of a simulation schedule', () => {
     const path = await writeReplayFile(folder, simulation, { of: 'raft', seed: 31, plan, outcome });
     const file = await readReplayFile(path);
 
-    expect(path).toBe(join(folder, 'seed-31.json'));
+    expect(path).toBe(join(folder, 'raft-31.json'));
     expect((await simulation.run(file.plan as typeof plan)).digest).toBe(file.digest);
     expect(JSON.parse(readFileSync(path, 'utf8'))).toHaveProperty('script.length', plan.faults.length);
+  });
+
+  it.each(['hash', 'traceDigest'])('is read if it calls its digest %s, as release 0.10.0 did', async (field) => {
+    const path = join(folder, 'old.json');
+    writeFileSync(path, JSON.stringify({ version: 1, plan: {}, [field]: 'abc' }));
+
+    expect(await readReplayFile(path)).toEqual({ of: 'raft', plan: {}, digest: 'abc' });
   });
 
   it.each([

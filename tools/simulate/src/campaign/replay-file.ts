@@ -21,12 +21,8 @@ export async function writeReplayFile<Plan>(
   { of, seed, plan, outcome }: { of: string; seed: number; plan: Plan; outcome: Outcome },
 ): Promise<string> {
   const { breach: failure, digest, sequence } = outcome;
-  const { name, fields } = simulation.format?.file(plan, outcome) ?? {
-    name: `${of}-${seed}`,
-    fields: { failure, digest },
-  };
-  const file = { version: 1, of, ...fields, plan, sequence, script: simulation.describe?.(plan) };
-  const path = join(folder, `${name}.json`);
+  const file = { version: 1, of, failure, digest, plan, sequence, script: simulation.describe?.(plan) };
+  const path = join(folder, `${of}-${seed}.json`);
   await mkdir(folder, { recursive: true });
   await writeFile(path, `${JSON.stringify(file, undefined, 1)}\n`);
   return path;
@@ -41,7 +37,7 @@ export async function readReplayFile(path: string, campaign?: string): Promise<R
   const file = await readFile(path, 'utf8')
     .then((text) => (JSON.parse(text) ?? {}) as Record<string, unknown>)
     .catch((error: Error) => Promise.reject(rejection(error.message)));
-  // `of` names the simulation. It is missing in files that earlier releases of the Raft simulation wrote.
+  // Files of releases up to 0.10.0 may call the digest `hash` or `traceDigest`, and the oldest ones have no `of`.
   const { version, of = 'raft', plan, digest, hash, traceDigest } = file;
   if (plan === undefined) throw rejection('it has no plan');
   if (version !== 1) throw rejection(`its format is ${String(version)}, and only 1 is known`);

@@ -82,9 +82,7 @@ async function runSchedules(simulation: Simulation, options: SchedulesOptions): 
     console.error(`${totals.schedules} of ${count} schedules, ${failures.length} failed`);
   };
   const verdict = await runCampaign(campaign, { first, count, variant, ...limits }, { workers, onProgress });
-  console.log(
-    simulation.format?.verdict(verdict, { json }) ?? (json ? JSON.stringify(verdict) : verdictTable(verdict)),
-  );
+  console.log(json ? JSON.stringify(verdict) : verdictTable(verdict));
   await explain(simulation, verdict, options);
   if (wantsRecording(options)) await record(simulation, verdict, options);
   return verdict.failures.length === 0;

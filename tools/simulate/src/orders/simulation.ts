@@ -1,9 +1,7 @@
-import type { Counts, Simulation } from '../campaign/campaign.js';
-import { addCounts } from '../campaign/run-seeds.js';
+import type { Simulation } from '../campaign/campaign.js';
 import { Prng } from '../world/prng.js';
 import { allDirectedRuns, runAtPoint } from './directed/run-at-point.js';
 import { hostOption } from './host-option.js';
-import { orderFaultKinds } from './schedule/generate-order-faults.js';
 import { withLimits } from './schedule/generate-limits.js';
 import { generateOrderPlan } from './schedule/generate-order-plan.js';
 import { withRefusedBatches } from './schedule/generate-refused-batches.js';
@@ -14,8 +12,6 @@ import type { OrderPlan } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { shrinkOrderPlan } from './schedule/shrink-order-plan.js';
 import { replicaNames } from './store/process-names.js';
-import { protocolPoints } from './store/protocol-points.js';
-import { storeEvents } from './store/store-events.js';
 
 export const simulation: Simulation<OrderPlan> = {
   variants: {
@@ -70,28 +66,4 @@ export const simulation: Simulation<OrderPlan> = {
       name: `${run.fault} at "${run.point}"`,
       run: () => runAtPoint(run).then(({ failure }) => failure && { promise: failure.rule, detail: failure.detail }),
     })),
-  format: {
-    verdict({ totals, failures, cpuSeconds }, { json }) {
-      const schedulesPerCpuSecond = totals.schedules / Math.max(cpuSeconds, 0.001);
-      const all = addCounts(noTotals(), { ...totals, failed: failures.length, cpuSeconds, schedulesPerCpuSecond });
-      const rounded = (_: string, sum: unknown): unknown => (typeof sum === 'number' ? Math.round(sum * 10) / 10 : sum);
-      return JSON.stringify(all, rounded, json ? undefined : 2);
-    },
-    file: ({ host, seed }, { breach, digest }) => ({
-      name: `orders-${host}-${seed}`,
-      fields: { failure: { rule: breach?.promise, detail: breach?.detail, atMs: breach?.atMs }, traceDigest: digest },
-    }),
-  },
 };
-
-/** Starts every counter at 0, so that the output also lists the events that never occurred in the simulation. */
-function noTotals(): Counts {
-  const zeros = (names: readonly string[]): Counts => Object.fromEntries(names.map((name) => [name, 0]));
-  return {
-    ...zeros(['schedules', 'repeated', 'failed', 'cpuSeconds', 'schedulesPerCpuSecond', 'virtualSeconds', 'events']),
-    ...zeros(['ordersPlaced', 'ordersRefused', 'reads', 'unanswered']),
-    faults: zeros(orderFaultKinds),
-    points: zeros(protocolPoints.map(({ name }) => name)),
-    happened: zeros(storeEvents),
-  };
-}

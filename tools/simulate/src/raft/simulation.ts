@@ -10,8 +10,6 @@ import { describeFault } from '@quorumkit/raft/internal/testing';
 import type { Breach, Simulation } from '../campaign/campaign.js';
 import { recordCluster, type RecordedCluster } from '../recording/record-cluster.js';
 
-const noCounts = { virtualMs: 0, messages: 0, committed: 0, operations: 0, unknown: 0, reads: 0, longestRecoveryMs: 0 };
-
 /**
  * The four ways for a run to end with a minority that stays down or partitioned. The index is the seed modulo 8, so
  * half of the runs have no such outage.
@@ -54,20 +52,6 @@ export const simulation: Simulation<SchedulePlan> = {
       : []),
   ],
   scenarios: scenarios.map(({ name, run }) => ({ name, run: () => breachIn(run) })),
-  format: {
-    verdict({ totals: { schedules, repeated, ...counts }, failures, ...times }, { json }) {
-      if (!json) return undefined;
-      return JSON.stringify({
-        totals: { schedules, repeated, ...noCounts, faults: {}, events: {}, ...counts },
-        failures: failures.map(({ seed, promise, detail }) => ({ seed, property: promise, detail })),
-        ...times,
-      });
-    },
-    file: ({ seed }, { breach, digest }) => ({
-      name: `seed-${seed}`,
-      fields: { failure: { property: breach?.promise, detail: breach?.detail, atMs: breach?.atMs }, hash: digest },
-    }),
-  },
 };
 
 function breachIn(scenario: () => void): Breach | undefined {
