@@ -1,8 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import type { OrderPlaced, OrderRequest } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
 import { readBack } from '../read-back.js';
 import { Shoppers } from '../shoppers.js';
@@ -24,7 +20,6 @@ export const allProcesses = ['frontend', 'catalog', 'order-3', 'order-1', 'order
 /** A toy store cluster that starts on an earlier release, and whose processes are upgraded while shoppers buy. */
 export class UpgradedStore {
   readonly acknowledged: AcknowledgedOrder[] = [];
-  private singleOrders = 0;
 
   private constructor(
     readonly under: StoreUnderTest,
@@ -64,15 +59,6 @@ export class UpgradedStore {
     }
   }
 
-  /** Returns the number of log entries that one order adds. No other client may place orders meanwhile. */
-  async entriesOfAnOrder(): Promise<number> {
-    const before = await this.lastLogIndex();
-    const order = { name: 'tux', quantity: 1, key: randomUUID(), deadlineMs: 30_000 };
-    expect(await this.under.shop.placeOrder(order)).toMatchObject({ kind: 'placed' });
-    this.singleOrders++;
-    return (await this.lastLogIndex()) - before;
-  }
-
   /** Returns the highest log format version in use, which a release must support to read the logs. */
   async logVersion(): Promise<number> {
     const { services } = await this.under.store.status();
@@ -87,54 +73,13 @@ export class UpgradedStore {
     for (const name of names) store.start(name);
   }
 
-  async place(order: OrderRequest): Promise<number> {
-    const { orderNumber, cost } = await this.send(order);
-    this.acknowledged.push({ ...order, number: orderNumber, cost, source: 'this test' });
-    return orderNumber;
-  }
-
-  /** Places or replays an order without adding it to the test's list of acknowledged orders. */
-  async send(order: OrderRequest): Promise<OrderPlaced> {
-    const result = await this.under.shop.placeOrder({ ...order, include: 'cost', deadlineMs: 30_000 });
-    if (result.kind !== 'placed') throw new Error(result.detail);
-    return result;
-  }
-
-  async setPrices(names: readonly string[], price: string): Promise<void> {
-    const list = ['name,quantity,price', ...names.map((name) => `${name},0,${price}`)].join('\n');
-    await this.under.store.importToys({ list: Buffer.from(list), apply: true });
-  }
-
-  /** Whether the process has a snapshot that contains the text. */
-  async hasSnapshot(name: string, text: string): Promise<boolean> {
-    const folder = join(this.under.dataDir, name);
-    const files = (await readdir(folder)).filter((file) => file.endsWith('.snapshot'));
-    // A snapshot can be replaced by a newer one between the listing and the read.
-    const contents = await Promise.all(files.map((file) => readFile(join(folder, file), 'latin1').catch(() => '')));
-    return contents.some((content) => content.includes(text));
-  }
-
-  /** Places large orders, which fill the log quickly, until these replicas have a snapshot that contains the text. */
-  async orderUntilSnapshots(names: readonly string[], text: string): Promise<void> {
-    const large = (): Promise<number> =>
-      this.place({ name: 'fox', quantity: 1, key: randomUUID(), note: '🎁'.repeat(200) });
-    const hasSnapshots = async (): Promise<boolean> => {
-      await Promise.all(Array.from({ length: 200 }, large));
-      return (await Promise.all(names.map((name) => this.hasSnapshot(name, text)))).every(Boolean);
-    };
-    await until('the replicas have taken snapshots', hasSnapshots, 240_000);
-  }
-
-  /** Asserts that each acknowledged order is stored once. After a rollback, its cost may be missing, but not wrong. */
-  async expectEveryOrderOnce({ wasRolledBack = false } = {}): Promise<void> {
+  /** Asserts that each acknowledged order is stored once. */
+  async expectEveryOrderOnce(): Promise<void> {
     const { store, shop, exits } = this.under;
     const report = await store.verify({ acknowledged: this.acknowledged });
     expect(report.violations).toEqual([]);
-    expect(report.orders).toBe(this.acknowledged.length + this.singleOrders);
-    await readBack(
-      shop,
-      wasRolledBack ? this.acknowledged.map((order) => ({ ...order, cost: undefined })) : this.acknowledged,
-    );
+    expect(report.orders).toBe(this.acknowledged.length);
+    await readBack(shop, this.acknowledged);
     expect(exits).toEqual([]);
   }
 
@@ -146,10 +91,5 @@ export class UpgradedStore {
       if (found.kind !== 'order' || found.order.time === undefined) numbers.push(number);
     }
     return numbers;
-  }
-
-  private async lastLogIndex(): Promise<number> {
-    const { services } = await this.under.store.status();
-    return Math.max(...services.map(({ kind, lastLogIndex }) => (kind === 'order' ? (lastLogIndex ?? 0) : 0)));
   }
 }
