@@ -42,7 +42,7 @@ export class Checkout {
     this.onChange(name, state);
     if (event.kind !== 'restored') this.save(name, before, state);
     if (state.kind === 'sending')
-      void placeOrder(state.purchase).then((result) => this.take(name, { kind: 'responded', result }));
+      void placeOrder(state.purchase, state).then((result) => this.take(name, { kind: 'responded', result }));
     if (state.kind === 'waiting') setTimeout(() => this.take(name, { kind: 'retry_due' }), state.retryAfterMs);
   }
 

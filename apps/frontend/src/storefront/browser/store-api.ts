@@ -84,18 +84,23 @@ export async function findOrder(number: string): Promise<LookupResult> {
   return body ? { kind: 'found', order: body.data } : { kind: 'unreachable' };
 }
 
-export async function placeOrder({ key, offer, ...order }: Purchase): Promise<PurchaseResult> {
+export async function placeOrder(
+  { key, offer, ...order }: Purchase,
+  { mayBePlaced }: { readonly mayBePlaced?: boolean } = {},
+): Promise<PurchaseResult> {
   // `Max-Cost` has no currency, so the store cannot notice that the shopper saw another one.
   const { currency } = await fetchCurrency();
   if (currency === undefined) return { kind: 'not_placed', why: 'unavailable', retryAfterMs: 1000 };
   // Without a price in this currency, the shopper has agreed to no cost. The store still returns an order that it has
   // already placed, and otherwise responds with its price.
   const maxCost = offer?.currency === currency ? costOf(offer, order.quantity) : '0';
+  // Only the card of release 0.10.0, which a rolling upgrade can mix with this file, starts a purchase without a price.
+  const limit = offer === undefined && mayBePlaced !== true ? {} : { 'max-cost': maxCost };
   const response = await send(
     'orders?include=cost,time',
     {
       method: 'POST',
-      headers: { 'content-type': 'application/json', 'idempotency-key': key, 'max-cost': maxCost },
+      headers: { 'content-type': 'application/json', 'idempotency-key': key, ...limit },
       body: JSON.stringify(order),
     },
     orderTimeoutMs,
