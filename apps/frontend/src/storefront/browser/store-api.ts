@@ -95,7 +95,7 @@ export async function placeOrder(
   // already placed, and otherwise responds with its price.
   const maxCost = offer?.currency === currency ? costOf(offer, order.quantity) : '0';
   // Only the card of release 0.10.0, which a rolling upgrade can mix with this file, starts a purchase without a price.
-  const limit = offer === undefined && mayBePlaced !== true ? {} : { 'max-cost': maxCost };
+  const limit: Record<string, string> = offer === undefined && mayBePlaced !== true ? {} : { 'max-cost': maxCost };
   const response = await send(
     'orders?include=cost,time',
     {
