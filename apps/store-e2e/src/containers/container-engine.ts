@@ -121,10 +121,13 @@ export class ContainerEngine {
   }
 }
 
-/** Lets `compose run … -c SCRIPT < FILE` read a mounted file, because Podman's API sometimes loses standard input. */
+/**
+ * Lets `compose run … -c SCRIPT < FILE` read a mounted file, because Podman's API sometimes loses standard input. It
+ * mounts a copy, because the container's user cannot read a private file.
+ */
 function withMountedInput(script: string): string {
   return script.replace(
-    /compose run (.*? -c ['"])([^]*?) < (\S+)/,
-    'compose run --volume $3:/input $1exec </input; $2',
+    /^([^]*?)compose run (.*? -c ['"])([^]*?) < (\S+)/,
+    'install -m 644 $4 $4.input\n$1compose run --volume $4.input:/input $2exec </input; $3',
   );
 }
