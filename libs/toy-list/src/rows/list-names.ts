@@ -31,7 +31,7 @@ const repeatedOptionsMax = 3;
 
 /**
  * Names the toy of each row. An option that the title repeats is appended only if it distinguishes rows with that title.
- * That depends on the other rows and on the release, so a row keeps the spelling under which the catalog has it.
+ * That depends on the other rows, so a row keeps the spelling under which the catalog has it.
  */
 export function listNames(
   rows: readonly ProductRow[],
@@ -48,7 +48,7 @@ export function listNames(
   if (repeatedCount === 0) return named(() => false);
 
   const preferred = named(distinguishing(parts, columns));
-  // These are the names of release 0.6.0.
+  // A catalog that 0.6.0 filled stores its toys under these names. Without them, an import would add each toy again.
   const plain = named(() => false);
   const plainRows = groupBy(plain, ({ text }) => text);
   const known = [unambiguousIn(existing, plain), unambiguousIn(existing, preferred)];
