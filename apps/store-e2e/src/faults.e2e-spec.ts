@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type AcknowledgedOrder, type FaultedProcess, type FaultWish, LabError } from '@toystore/lab';
+import { type AcknowledgedOrder, type FaultedProcess, type FaultCommand, LabError } from '@toystore/lab';
 import { readBack } from './read-back.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, toys, until, type StoreUnderTest } from './store-under-test.js';
@@ -120,7 +120,7 @@ describe('a store under load with injected faults', () => {
 
   /** Arms the fault on the leader and waits until it fires. If the leader changes first, arms the new one instead. */
   async function faultLeader(
-    fault: FaultWish | readonly FaultWish[],
+    fault: FaultCommand | readonly FaultCommand[],
     hasOccurred: (armed: FaultedProcess) => Promise<boolean>,
   ): Promise<FaultedProcess> {
     let armed: FaultedProcess | undefined;

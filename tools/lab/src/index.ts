@@ -1,5 +1,5 @@
 export { endProcess } from './cli/end-process.js';
-export type { FaultedProcess, FaultCommand as FaultWish } from './faults/process-faults.js';
+export type { FaultedProcess, FaultCommand } from './faults/process-faults.js';
 export { LabError } from './lab-error.js';
 export { type CacheWaits, timerAllowanceMs } from './observation/cache-waits.js';
 export { entriesBehind } from './observation/status-report.js';

@@ -48,10 +48,9 @@ or until another catalog leads.
 JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state","url","role",
 "term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle",
 "groupId"}],"cut"}
-It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
-determine that, and "hasEarlierRelease", which is true if a release before 0.2.0 has stored orders.
-Only then does the table say to which releases you can roll back. A process that cannot write its
-log has "storage": full, or missing if its files were deleted, moved or replaced.
+It also has "ordersRefused" while the store rejects orders, and "ordersUnknown" if the lab cannot
+determine that. A process that cannot write its log has "storage": full, or missing if its files
+were deleted, moved or replaced.
 "slow":[{"name","roundTripMs","to"}] lists the members whose round trips take 100 ms or more.
 A frontend has "reachesLeader", and its "obstacle" lists its failing checks. A member has "sharesLog"
 on PostgreSQL or etcd, and "origin" between an import and joining its group.

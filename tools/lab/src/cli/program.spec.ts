@@ -7,7 +7,6 @@ import { temporaryFolder } from '../../test/temporary-folder.js';
 import { type LabCommand, parseLabCommand } from '../control/lab-command.js';
 import { shellWord } from '../hints/shell-word.js';
 import { LabError } from '../lab-error.js';
-import { unobserved } from '../observation/status-report.js';
 import { labProgram } from './program.js';
 
 /** Runs one command line against a fake lab that responds to every command with the same value. */
@@ -338,30 +337,6 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
 
     expect(out.join()).toMatch(/order-3 \*.*running.*leader.*41.*20.*abcdef012345 /);
   });
-
-  it.each([
-    [100, 'Rollback to 0.6.0 or an older release needs a backup: the logs have version 100'],
-    [6, 'Rollback to 0.6.0 or an older release needs a backup: the logs have version 6'],
-    [5, 'Rollback is possible to each release down to 0.2.0. Older releases need a backup'],
-    [3, 'Rollback is possible to 0.1.2, but not to older releases. A rollback discards order costs'],
-    [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
-    [0, 'Rollback is possible to every earlier release.'],
-  ])(
-    'shows the rollback options in the status output only if a release before 0.2.0 has stored orders (log version %s)',
-    async (logVersion, line) => {
-      const services = [{ logVersion: null }, { logVersion }].map((known) => ({
-        ...unobserved,
-        name: 'order-1',
-        ...known,
-      }));
-
-      const upgraded = await run(['status'], { leader: null, services, cut: [], hasEarlierRelease: true });
-      const created = await run(['status'], { leader: null, services, cut: [], hasEarlierRelease: false });
-
-      expect(upgraded.out.join()).toContain(line);
-      expect(created.out.join()).not.toMatch(/rollback|release/i);
-    },
-  );
 
   it('exits with code 1 when verify finds a violation', async () => {
     const broken = {

@@ -1,4 +1,3 @@
-import { logVersionMin, logVersionWithCorrections } from '@toystore/contracts';
 import Table from 'cli-table3';
 import { counted } from '../counted.js';
 import type { CutReport } from '../network/fault-network.js';
@@ -8,9 +7,6 @@ import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { differenceLines } from '../observation/shop-settings.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
-
-/** The newest version of the replicated log's entry format that release 0.1.2 can apply. */
-const logVersionOf012 = 3;
 
 const hashDigitsShown = 12;
 
@@ -30,7 +26,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[], nu
 }
 
 export function statusTable(report: StatusReport): string {
-  const { leader, catalogLeader, cut, ordersRefused, ordersUnknown, hasEarlierRelease } = report;
+  const { leader, catalogLeader, cut, ordersRefused, ordersUnknown } = report;
   const { frontends = [], hostsWithoutFrontend: hosts, differences = [] } = report;
   const services = [...report.services, ...frontends];
   const rows = services.map((service) => [
@@ -54,7 +50,6 @@ export function statusTable(report: StatusReport): string {
   );
   const notes = [
     '* leader of its group',
-    ...(hasEarlierRelease ? rollbackLines(services) : []),
     ...rejectionLines(services),
     ...unreachableLines(services),
     ...otherStoreLines(services),
@@ -73,25 +68,6 @@ export function statusTable(report: StatusReport): string {
     ...(cut.length === 0 ? [] : [cutLines({ cut })]),
   ];
   return [rendered, ...notes].join('\n');
-}
-
-/**
- * Describes to which earlier releases the logs allow a rollback. Returns no lines if no replica reports its log
- * version.
- */
-function rollbackLines(services: StatusReport['services']): readonly string[] {
-  const known = services.flatMap(({ logVersion }) => logVersion ?? []);
-  if (known.length === 0) return [];
-  const version = Math.max(...known);
-  if (version < logVersionMin) return ['Rollback is possible to every earlier release.'];
-  const reason = `the logs have version ${version} (docs/upgrading.md)`;
-  if (version > logVersionWithCorrections) return [`Rollback to 0.6.0 or an older release needs a backup: ${reason}.`];
-  if (version > logVersionOf012)
-    return [`Rollback is possible to each release down to 0.2.0. Older releases need a backup: ${reason}.`];
-  const releases = version === logVersionMin ? '0.1.2 or 0.1.1' : '0.1.2';
-  return [
-    `Rollback is possible to ${releases}, but not to older releases. A rollback discards order costs. After the first toys set or toys remove, it needs a backup (docs/upgrading.md).`,
-  ];
 }
 
 /** One line for each reason that prevents writes, with the processes that it affects. */

@@ -51,33 +51,14 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     await expect(run(line)).rejects.toThrow(message);
   });
 
-  it('print the old and new stock, and warn of side effects: a stock of 0 will be refilled, and a downgrade to release 0.1.2 now needs a backup', async () => {
-    const output = await run('set tux --quantity 0', {
-      ...removed,
-      after: { ...before, quantity: 0 },
-      endedRollback: true,
-    });
+  it('print the old and new stock, and warn that a stock of 0 will be refilled', async () => {
+    const output = await run('set tux --quantity 0', { ...removed, after: { ...before, quantity: 0 } });
 
     expect(output.split('\n')).toEqual([
       'tux: stock 7 → 0, price 25.99 (unchanged).',
       expect.stringContaining('will be refilled'),
-      expect.stringContaining('rollback to 0.1.2 now needs a backup'),
     ]);
   });
-
-  it.each([
-    [true, true],
-    [undefined, true],
-    [false, false],
-  ])(
-    'warn about downgrades only if an earlier release may have run the store (hasEarlierRelease: %s, warns: %s)',
-    async (hasEarlierRelease, isMentioned) => {
-      // The fake `lab` process returns this object for both the removal and `status`, so it has the fields of both.
-      const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
-
-      expect(output.includes('rollback')).toBe(isMentioned);
-    },
-  );
 
   it('print the idempotency key for a retry when the lab process exits during the command', async () => {
     const interrupted = new LabError('no-store', 'The lab does not answer.', { definite: false });
@@ -95,18 +76,3 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     await expect(running).rejects.toThrow(/not known.*interrupted.*--key [\w-]{36} /);
   });
 });
-
-it.each([true, false])(
-  'toys set --add reports the end of the rollback only at its first use: %s',
-  async (endedRollback) => {
-    const output = await run('set tux --add 3', {
-      before,
-      after: { ...before, quantity: 10 },
-      endedRollback,
-      hasEarlierRelease: false,
-    });
-
-    expect(output).toContain('7 → 10');
-    expect(output.includes('rollback to 0.6.0')).toBe(endedRollback);
-  },
-);

@@ -12,7 +12,6 @@ import {
 import { type Command, InvalidArgumentError } from 'commander';
 import { unknownOutcome } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
-import type { StatusReport } from '../observation/status-report.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { unlessInterrupted } from './interrupted-write.js';
 
@@ -28,18 +27,6 @@ const keyHelp = 'repeat a command whose outcome is unknown, with the key from it
 
 /** Adds `lab toys set NAME` and `lab toys remove NAME` to the `toys` command. */
 export function addToyCorrections(toys: Command, { command, send, print }: CommandPorts): void {
-  // Whether no release before 0.2.0 has stored orders in this store, so that no rollback warning is needed. A failed
-  // status query counts as false and is not an error, because the toy has already been changed.
-  const isNewStore = (options: CorrectionOptions): Promise<boolean> =>
-    send(options, { kind: 'status' }).then(
-      (status) => (status as StatusReport).hasEarlierRelease === false,
-      () => false,
-    );
-  const rollbackWarning = async (options: CorrectionOptions): Promise<string | undefined> => {
-    if (options.add === undefined && (await isNewStore(options))) return undefined;
-    const [change, release] = options.add === undefined ? ['correction', '0.1.2'] : ['--add', '0.6.0'];
-    return `This was the store's first ${change}. A rollback to ${release} now needs a backup from before it (docs/upgrading.md).`;
-  };
   const correct = async (
     action: ToyCorrection['action'],
     typedName: string,
@@ -48,8 +35,7 @@ export function addToyCorrections(toys: Command, { command, send, print }: Comma
     const correction = correctionOf(action, typedName, options);
     const sent = send(options, { kind: 'correct-toy', correction });
     const report = (await unlessInterrupted(sent, (why) => unknownOutcome(correction, why))) as ToyCorrectionReport;
-    const warning = report.endedRollback ? await rollbackWarning(options) : undefined;
-    print(options, report, (result) => correctionLines(result, warning));
+    print(options, report, correctionLines);
   };
   command(toys, 'set <name>', 'set the stock of a toy, its price, or both')
     .option('--quantity <n>', 'how many are in stock from now on, 0 to 999,999,999', parseQuantity)
@@ -114,7 +100,7 @@ function amount(cents: number): string {
   return toDecimal(cents).toFixed(2);
 }
 
-function correctionLines({ before, after, replayed }: ToyCorrectionReport, warning: string | undefined): string {
+function correctionLines({ before, after, replayed }: ToyCorrectionReport): string {
   const change = (from: string | number, to: string | number): string =>
     from === to ? `${to} (unchanged)` : `${from} → ${to}`;
   const lines = [
@@ -127,6 +113,5 @@ function correctionLines({ before, after, replayed }: ToyCorrectionReport, warni
     lines.push(
       'Unless the store runs with RESTOCK=off, this toy will be refilled. To stop selling it, use toys remove.',
     );
-  if (warning !== undefined) lines.push(warning);
   return lines.join('\n');
 }

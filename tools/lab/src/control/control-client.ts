@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { request } from 'undici/index.js';
 import { labCommandsPath } from '@toystore/contracts';
 import { LabError, messageOf, type LabErrorCode } from '../lab-error.js';
@@ -32,7 +33,7 @@ async function findLab(dataDir: string): Promise<LabFile | undefined> {
   for (;;) {
     const lab = readLabFile(dataDir);
     if ((lab !== undefined && !isCopied(lab, dataDir)) || performance.now() > deadline) return lab;
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await sleep(pollMs);
   }
 }
 
@@ -46,7 +47,7 @@ async function untilStopped(lab: LabFile, dataDir: string): Promise<void> {
         `The store on ${dataDir} is still being stopped after ${stopLimitMs / 1000} s (lab pid ${lab.pid}). Wait before you copy or start it.`,
         { definite: false },
       );
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await sleep(pollMs);
   }
 }
 

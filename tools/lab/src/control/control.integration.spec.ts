@@ -269,8 +269,8 @@ describe("the lab file, which records a running supervisor's address and token i
 });
 
 describe('parseLabCommand', () => {
-  it.each(['message-trace', 'talk'])('parses the command kind %s as a request for the Raft message trace', (kind) => {
-    expect(parseLabCommand({ kind, sinceMs: 5 })).toEqual({ kind: 'message-trace', sinceMs: 5 });
+  it('parses a request for the Raft message trace', () => {
+    expect(parseLabCommand({ kind: 'message-trace', sinceMs: 5 })).toEqual({ kind: 'message-trace', sinceMs: 5 });
   });
 
   it('accepts a command that has all required fields', () => {

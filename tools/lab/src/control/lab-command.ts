@@ -34,8 +34,8 @@ export type LabCommand =
       readonly allowUnchecked?: boolean;
     }
   /**
-   * Imports a toy list. `list` is the CSV file in base64. An import with options uses `import-toys-with-options`, so
-   * that a lab of an earlier release rejects it instead of ignoring the options.
+   * Imports a toy list. `list` is the CSV file in base64. An import with options has the kind
+   * `import-toys-with-options`, which 0.10.0 sends and expects.
    */
   | {
       readonly kind: 'import-toys' | 'import-toys-with-options';
@@ -106,7 +106,6 @@ export function parseLabCommand(value: unknown): LabCommand {
       return fields['pair'] === undefined
         ? { kind: 'heal' }
         : { kind: 'heal', pair: pair((fields['pair'] ?? {}) as Fields) };
-    case 'talk': // `talk` is an alias of `message-trace`.
     case 'message-trace':
       return typeof fields['sinceMs'] === 'number' && fields['sinceMs'] >= 0
         ? { kind: 'message-trace', sinceMs: fields['sinceMs'] }

@@ -16,13 +16,13 @@ export interface LabFile {
   readonly storeUrl: string;
   readonly startedAt: string;
   /**
-   * The start time of the lab's process, which distinguishes it from another process with the same pid. Earlier
-   * releases omit it.
+   * The start time of the lab's process, which distinguishes it from another process with the same pid. A `lab.json`
+   * that an old lab left in the folder may lack it.
    */
   readonly processStart?: string | undefined;
   /**
-   * The identity of the lab's data folder, which reveals when this file is in a copy of that folder. Earlier releases
-   * omit it.
+   * The identity of the lab's data folder, which reveals when this file is in a copy of that folder. A `lab.json`
+   * that an old lab left in the folder may lack it.
    */
   readonly folder?: string | undefined;
 }

@@ -50,7 +50,7 @@ describe('correctToy, which changes or removes a toy in the catalog,', () => {
 
   it.each<[string, Reply[], Record<string, unknown>]>([
     ['no catalog accepts the request', ['no_leader', unavailable], unchanged],
-    ['a catalog may run a release without this command', [unsupported], unchanged],
+    ['the support of a catalog for corrections is unknown', [unsupported], unchanged],
     ['the toy is unknown', ['lost', { kind: 'unknown_product', detail: 'There is no toy.' }], unchanged],
     ['a response is lost before an outage', ['lost', 'no_leader'], unknown],
     ['the catalog reports an unknown outcome', [{ kind: 'outcome_unknown', detail: '' }, unavailable], unknown],

@@ -1,6 +1,6 @@
 import type { ShopSettings } from '@toystore/contracts';
 
-/** The shop settings that an export records. A setting is absent if it was unknown, or the release did not record it. */
+/** The shop settings that an export records. A setting is absent if it was unknown, or the file predates it. */
 export interface ExportedSettings extends ShopSettings {
   /** `RESTOCK_LEVEL` */
   readonly restockLevel?: number;

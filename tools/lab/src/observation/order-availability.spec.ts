@@ -70,7 +70,7 @@ describe("the status report's explanation of why the store cannot accept orders"
 
   it.each([
     ['a leader that reaches the catalog', respondingWith(200, { fit: true, why: null })],
-    ['a leader whose release cannot report whether it reaches the catalog', respondingWith(404, {})],
+    ['a leader that responds to the query with an error', respondingWith(500, {})],
   ])('is omitted if the order leader reports no problem: %s', async (_, peer) => {
     expect(await withOrderAvailability(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });

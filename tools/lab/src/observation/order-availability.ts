@@ -63,7 +63,7 @@ function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {
   };
 }
 
-/** Queries whether the leader can place orders. Resolves to undefined if its release lacks `/leader/fitness`. */
+/** Queries whether the leader can place orders. Resolves to undefined if it responds with an error. */
 async function fitnessOf({ spec: { name }, transport }: ServicePeer): Promise<Finding | undefined> {
   try {
     const { status, body } = await transport.request({ method: 'GET', path: '/leader/fitness', deadlineMs });

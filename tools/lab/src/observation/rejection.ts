@@ -1,18 +1,13 @@
 import type { ServiceStatus } from './status-report.js';
 
-/**
- * Why a process rejected the lab's signed request. `unexplained` is a 401 without a reason, from a proxy or from a
- * process of the store's first release. Only that release rejects the lab for clock skew; later ones send a challenge
- * instead.
- */
+/** Why a process rejected the lab's signed request. `unexplained` is a 401 without a reason, such as a proxy's. */
 export type Rejection = 'wrong-secret' | 'wrong-address' | 'unexplained';
 
 const explanations: Readonly<Record<Rejection, string>> = {
   'wrong-secret': 'rejected this secret. Use the CLUSTER_SECRET or CLUSTER_SECRET_FILE that the store was started with',
   'wrong-address':
     'another process responds at this address. Check the ids and addresses in MEMBERS, CATALOG_MEMBERS and CATALOG_URL',
-  unexplained:
-    'rejected the request (401) without a known reason. Check the secret, the clocks and any proxy in between',
+  unexplained: 'rejected the request (401) without a known reason. Check the secret and any proxy in between',
 };
 
 /** Returns one line for each reason why processes rejected the lab's signed request, naming those processes. */

@@ -21,7 +21,7 @@ const comparedSettings: Readonly<Record<string, (settings: SettingsAudit) => str
   TOYS_CSV: ({ toyList }) => toyList,
 };
 
-/** Queries catalogs and frontends. Omits those that do not respond, or whose release lacks the route. Never rejects. */
+/** Queries catalogs and frontends. Omits those that do not respond with their settings. Never rejects. */
 export async function querySettings(peers: readonly ServicePeer[]): Promise<ReportedSettings> {
   const responses = await Promise.all(peers.map(async (peer) => [peer.spec.name, await settingsOf(peer)] as const));
   return new Map(responses.flatMap(([name, settings]) => (settings === undefined ? [] : [[name, settings] as const])));

@@ -77,8 +77,6 @@ export interface StatusReport {
   readonly slow?: readonly SlowMember[];
   /** Absent if no member is impaired. */
   readonly impaired?: readonly ImpairedMember[];
-  /** Whether a release before 0.2.0 has stored orders in the store. Absent if that is not known. */
-  readonly hasEarlierRelease?: boolean;
   /**
    * The frontends that the catalogs know. Absent if no catalog could list them, and in a store that the lab has started,
    * whose frontends are in `services`.

@@ -3,6 +3,7 @@ import type { OrderAudit } from '@toystore/contracts';
 import { MemoryTransport, type PeerAnswer } from '@toystore/contracts/testing';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { ServicePeers } from '../observation/service-peers.js';
 import { Supervisor } from '../supervision/supervisor.js';
@@ -193,8 +194,7 @@ describe('LocalStore.stopNow', () => {
       `process.on('SIGTERM', () => {}); console.log('deaf'); setInterval(() => {}, 1000);`,
     );
     store.start('catalog');
-    while (!readFileSync(join(folder, 'catalog', 'service.log'), 'utf8').includes('deaf'))
-      await new Promise((resolve) => setTimeout(resolve, 20));
+    while (!readFileSync(join(folder, 'catalog', 'service.log'), 'utf8').includes('deaf')) await sleep(20);
     const stopping = store.stop({ graceMs: 600_000 });
 
     await store.stopNow();

@@ -256,11 +256,6 @@ export class LocalStore extends RunningStore {
     );
   }
 
-  /** An alias of {@link messageTraces}. */
-  talk(sinceMs?: number): Promise<readonly MessageTrace[]> {
-    return this.messageTraces(sinceMs);
-  }
-
   /**
    * Stops every process gracefully, and kills those that have not exited after `graceMs` (default 10000). Resolves when
    * all have exited.

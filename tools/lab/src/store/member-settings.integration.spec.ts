@@ -12,7 +12,7 @@ import { runOnMembers } from './member-store.js';
 const servers: Server[] = [];
 afterEach(() => servers.splice(0).forEach((server) => server.close()));
 
-/** Starts a fake process, and resolves to its URL. Without `settings`, it is of a release that lacks their route. */
+/** Starts a fake process, and resolves to its URL. Without `settings`, it responds to their query with 404. */
 async function serve(role: string, settings?: SettingsAudit): Promise<string> {
   const bodies = new Map<string | undefined, unknown>([
     ['/leader/status', { role, term: 1 }],
@@ -74,7 +74,7 @@ describe('status --env', () => {
     expect(statusTable(report)).toContain('frontend-2: unreachable from this machine.');
   });
 
-  it('finds no difference with processes of a release that does not report its settings', async () => {
+  it('finds no difference with processes that do not report their settings', async () => {
     const report = await statusOf({ ...usual, frontends: [await frontend('frontend-1')] }, undefined, usual);
 
     expect(report).toMatchObject({ frontends: [{ name: 'frontend-1', state: 'running' }] });

@@ -166,7 +166,7 @@ class MemberStore {
     });
   }
 
-  /** The currency of the running processes. It is undefined if their release does not report it. */
+  /** The currency of the running processes. It is undefined if none of them has reported it. */
   async currency(): Promise<string | undefined> {
     return prevailingCurrency((await this.survey(await this.status())).settings);
   }

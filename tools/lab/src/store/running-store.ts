@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ToyCorrection, ToyCorrectionReport, ToyImportReport } from '@toystore/contracts';
 import { correctToy } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
@@ -146,7 +147,7 @@ export abstract class RunningStore {
           'no-leader',
           `No ${name === 'leader' ? 'order replica' : 'catalog'} became the leader within ${leaderWaitMs / 1000} s. ${advice}: npm run lab -- status`,
         );
-      await new Promise((resolve) => setTimeout(resolve, leaderPollMs));
+      await sleep(leaderPollMs);
     }
   }
 

@@ -1,5 +1,6 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readIfPresent } from '../read-if-present.js';
 import { processStart } from './process-start.js';
 import { serviceLogPath } from './service-log.js';
@@ -32,7 +33,7 @@ export async function leftoversEnded(
 ): Promise<void> {
   const deadline = performance.now() + limitMs;
   while (dataDirs.some((dataDir) => hasLeftover(dataDir, startOf)) && performance.now() < deadline) {
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await sleep(pollMs);
   }
 }
 
@@ -41,7 +42,7 @@ export function hasLeftover(dataDir: string, startOf: typeof processStart): bool
   // On macOS, the start time is a date that contains blanks.
   const [, pid, start] = /^([1-9]\d*)(?: (.+))?$/.exec(recorded.trim()) ?? [];
   const running = pid === undefined ? undefined : startOf(Number(pid));
-  // Earlier releases wrote only the pid to the file, so `start` may be missing.
+  // The first format of `service.pid` has only the pid, so `start` may be missing.
   if (running === undefined || (start !== undefined && start !== running)) return false;
   // Windows reuses pids quickly and reports no start time, so also check that the service's log file is still open.
   return process.platform !== 'win32' || isOpenOnWindows(serviceLogPath(dataDir));

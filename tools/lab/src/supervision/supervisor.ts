@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../lab-error.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { Housekeeping } from './housekeeping.js';
@@ -207,7 +208,7 @@ export class Supervisor {
     for (const deadline = performance.now() + laterReadyMs; performance.now() < deadline;) {
       const responses = await Promise.all(replicas.map(({ spec }) => this.probe(spec)));
       if (!responses.some((response) => response.ready && response.awaitsCatalog === true)) return;
-      await new Promise((resolve) => setTimeout(resolve, readyPollMs));
+      await sleep(readyPollMs);
     }
   }
 
@@ -218,7 +219,7 @@ export class Supervisor {
     const deadline = performance.now() + limitMs;
     let watchEnd: number | undefined;
     while (performance.now() < (watchEnd ?? deadline)) {
-      await new Promise((resolve) => setTimeout(resolve, readyPollMs));
+      await sleep(readyPollMs);
       const readiness = isPortTaken ? undefined : await this.probe(managed.spec);
       const { state } = managed.status();
       if (state === 'dead') throw endedWhileStarting(managed);
@@ -246,7 +247,7 @@ export class Supervisor {
           definite: false,
         });
       }
-      await new Promise((resolve) => setTimeout(resolve, readyPollMs));
+      await sleep(readyPollMs);
     }
     throw new LabError(
       'not-ready',

@@ -123,7 +123,7 @@ export function acknowledgedViolations(
 
 /**
  * Compares an order's cost as the client recorded it and as the replica stores it. A missing cost is not a violation,
- * because old orders have none, and a downgrade drops it.
+ * because orders and snapshots that were stored before 0.2.0 have none.
  */
 function costViolations(
   { number, cost, source }: AcknowledgedOrder,

@@ -46,8 +46,8 @@ export function agreementViolations(replicas: readonly ReplicaSnapshot[]): reado
 }
 
 /**
- * Compares a computed field of each order for which both replicas store it. A replica that ran an earlier release may
- * lack some, so the state hash does not cover them, and every pair of replicas must be compared.
+ * Compares a computed field of each order for which both replicas store it. A replica's snapshot from before
+ * the field existed lacks it, so the state hash does not cover it, and every pair of replicas must be compared.
  */
 function firstDifferenceIn(field: ComputedField, replica: ReplicaSnapshot, other: ReplicaSnapshot): string | undefined {
   const format = (value: unknown): string => (field === 'cost' ? Number(value).toFixed(2) : String(value));

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AcknowledgedOrder } from './acknowledged-orders.js';
 import type { StoreSnapshot } from './store-snapshot.js';
 import { judgeStore, type VerifyReport } from './verify-report.js';
@@ -26,7 +27,7 @@ export async function verifyStore(
   let snapshot = await readSnapshot();
   // A process that has lost its files never catches up, so waiting cannot help.
   while (snapshot.kind === 'at-work' && snapshot.lostFiles === undefined && performance.now() < deadline) {
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await sleep(pollMs);
     snapshot = await readSnapshot();
   }
   return judgeStore(snapshot, options.acknowledged, options);
