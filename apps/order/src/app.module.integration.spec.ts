@@ -228,21 +228,18 @@ describe('GET /orders', () => {
     },
   );
 
-  it.each<Record<string, string>>([{}, { 'log-version': '2' }, { 'log-version': '100' }])(
-    'returns an order’s 200-character note and its time, whatever the caller’s release (headers: %j)',
-    async (headers) => {
-      await start();
-      const content = { name: 'tux', quantity: 2, note: '🎁'.repeat(200) };
+  it('returns an order’s 200-character note and its time', async () => {
+    await start();
+    const content = { name: 'tux', quantity: 2, note: '🎁'.repeat(200) };
 
-      const placed = await order.place(content, headers);
-      const found = await order.get('/orders/0', headers);
-      const page = await order.get('/orders', headers);
+    const placed = await order.place(content);
+    const found = await order.get('/orders/0');
+    const page = await order.get('/orders');
 
-      expectFields(placed.body, { order_number: 0 });
-      expectFields(found.body, { number: 0, ...content });
-      expect(page.body['orders']).toEqual([found.body]);
-    },
-  );
+    expectFields(placed.body, { order_number: 0 });
+    expectFields(found.body, { number: 0, ...content });
+    expect(page.body['orders']).toEqual([found.body]);
+  });
 
   it('pages through the committed orders', async () => {
     await start();

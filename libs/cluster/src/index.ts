@@ -1,6 +1,6 @@
 export { CatalogGroupTransport } from './catalog-group/catalog-group-transport.js';
 export { type InjectedFaults, injectedFaults } from './faults/injected-faults.js';
-export { archiveCsv, CsvCopy } from './lost-files/csv-copy.js';
+export { CsvCopy } from './lost-files/csv-copy.js';
 export { LostFilesMonitor } from './lost-files/lost-files-monitor.js';
 export { IncomingCallsModule } from './peers/incoming-calls.module.js';
 export { type Peer, PeerConnections } from './peers/peer-connections.js';
@@ -10,7 +10,3 @@ export { traceRequests } from './tracing/call-spans.js';
 
 // The services need this internal export, for which `@quorumkit/leader` has no public equivalent.
 export { nodeFileOps } from '@quorumkit/leader/internal';
-export {
-  /** @deprecated Use `CsvCopy.rewrite`, which keeps the file's permissions. */
-  writeFileAtomically,
-} from '@quorumkit/leader/internal';

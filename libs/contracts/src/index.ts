@@ -17,7 +17,6 @@ export {
   type StockResult,
   type LogVersionResult,
   type SessionResult,
-  type SessionResult as TillResult,
   type ToyImportOptions,
   type ToyImportResult,
   type ToyListResult,
@@ -67,8 +66,7 @@ export {
 } from './debits/debit.js';
 export { type Fault, type FaultKind, faultKinds, type KillPoint, killPoints } from './faults/fault.js';
 export { parseFault } from './faults/parse-fault.js';
-/** `FaultOrder` is the name that `FaultRequest` had in 0.1.0. */
-export { faultMsMax, FaultRequest, FaultRequest as FaultOrder } from './faults/fault-request.js';
+export { faultMsMax, FaultRequest } from './faults/fault-request.js';
 export { FaultReport, PointPassages } from './faults/fault-report.js';
 export { Interrupts, type InterruptSignal } from './interrupts.js';
 export { LabError, type LabErrorCode } from './lab/lab-error.js';
@@ -79,10 +77,6 @@ export {
   type TracedMessageKind,
   type TracedMessage,
   messageTracePath,
-  talkPath,
-  type MessageTrace as ReplicaTalk,
-  type TracedMessage as TalkNote,
-  type TracedMessageKind as TalkKind,
 } from './lab/message-trace.js';
 export type { TourResult, TourStep } from './lab/tour-view.js';
 export {
@@ -91,8 +85,6 @@ export {
   type TrafficMark,
   type TrafficView,
   type TrafficSettings,
-  /** @deprecated Use `TrafficSettings`. */
-  type TrafficSettings as TrafficWish,
 } from './lab/traffic-view.js';
 export {
   detailsOf,
@@ -154,8 +146,6 @@ export {
 export {
   type NotLeader,
   type OrderOutcome,
-  /** The name that `OrderOutcome` had in 0.1.0. */
-  type OrderOutcome as StorePlaceOrderResult,
   type OrderPlaced,
   type PlaceOrderRefusal,
   type PlaceOrderResult,
@@ -245,9 +235,7 @@ export {
   SalesBatch,
   salesPerBatchMax,
   SessionRequest,
-  SessionRequest as TillRequest,
   SessionView,
-  SessionView as TillView,
   withoutCost,
 } from './sales/sale.js';
 export { AxiosTransport, type AxiosTransportOptions } from './transport/axios-transport.js';

@@ -26,12 +26,11 @@ export const catalogRoutes = {
   store: '/store',
   debits: '/debits',
   sessions: '/tills',
-  /** @deprecated Use `sessions`. */
-  tills: '/tills',
   logVersion: '/log-version',
   sales: '/sales',
   toys: '/toys',
   corrections: '/toys/corrections',
+  /** The lab of 0.10.0 sends a correction with `add` to this path. */
   deliveries: '/toys/deliveries',
   subscribers: '/subscribers',
   heartbeat: '/subscribers/:id/heartbeat',
@@ -110,8 +109,6 @@ export const headerNames = {
   maxPrices: 'max-prices',
   /** The time that remained until the caller's deadline when it sent the call, in ms. */
   deadlineMs: 'deadline-ms',
-  /** The newest version of the order log's format that the caller supports. Responses omit newer order fields. */
-  logVersion: 'log-version',
   /** Identifies a client session in the logs. */
   sessionId: 'session-id',
   /**

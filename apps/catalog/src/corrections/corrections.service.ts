@@ -45,7 +45,7 @@ export class CorrectionsService {
       });
     if (outcome.kind !== 'corrected') throw this.problemOf(outcome, request);
     this.logger.log(describeCorrection(correction, outcome));
-    // The first correction of its kind raises the log's version, which ends the option to roll back to older releases.
+    // The first correction of its kind raises the log's version.
     const { before, after, replayed, first: endedRollback } = outcome;
     return { before, ...(after && { after }), replayed, endedRollback };
   }

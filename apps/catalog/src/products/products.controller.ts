@@ -16,8 +16,6 @@ export class ProductsController {
     const read = this.stock.list(page);
     if (read.kind === 'starting') throw catalogStarting();
     const { products, total, epoch, sequence } = read;
-    // Only a paged response includes `total`. Clients of releases without paging would reject that unknown field, and
-    // they never request a page.
     return { products: [...products], ...(page !== undefined && { total }), epoch, sequence };
   }
 

@@ -70,7 +70,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
 
   /**
    * Resolves to the log index of the state in the CSV file, or to 0 if there is no such file. Undefined if the `.index`
-   * file is missing, because an earlier release wrote none.
+   * file is missing, as in the oldest data folders.
    */
   private async readIndex(): Promise<number | undefined> {
     if (!existsSync(this.path)) return 0;

@@ -5,8 +5,8 @@ import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
 /**
- * `POST /debits` debits the stock for orders that are already in the order service's log. Only earlier releases log an
- * order before its stock is debited.
+ * `POST /debits` debits the stock for orders that are already in the order service's log. The order leader calls it to
+ * settle the intents that a log of release 0.1.0 has left open.
  */
 @Controller(catalogRoutes.debits)
 export class DebitsController {

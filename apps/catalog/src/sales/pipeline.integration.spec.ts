@@ -126,7 +126,7 @@ it('the catalog checks the highest prices of the largest batch, over HTTP and ov
   expect([repeated.body, incomplete.statusCode]).toEqual([streamed.body.toString(), 400]);
 });
 
-it('the catalog reports the cost of a sale, also in the next session, to a caller without Log-Version', async () => {
+it('the catalog reports the cost of a sale, also in the next session', async () => {
   const sold = await byHttp('/sales', bodies['/sales']);
   const reopened = await byHttp('/tills', { term: 4 });
 

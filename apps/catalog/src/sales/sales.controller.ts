@@ -52,7 +52,9 @@ export class SalesController {
     return { results: [...results] };
   }
 
-  /** Raises the log format version. The order leader calls this before it first uses a field that old releases lack. */
+  /**
+   * Raises the log format version. The order leader calls this before it first uses a field that needs that version.
+   */
   @Post(catalogRoutes.logVersion)
   @HttpCode(204)
   raiseLogVersion(@Body() { version }: LogVersionRequest): Promise<void> {

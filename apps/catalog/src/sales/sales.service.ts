@@ -56,7 +56,7 @@ export class SalesService {
     }
   }
 
-  /** Deducts stock for an order leader of an earlier release, which logs each order before it requests the stock. */
+  /** Deducts stock for the intents that an order log of release 0.1.0 has left open. */
   async debit({ term, settledThrough, debits }: DebitBatch): Promise<Extract<TakenDebits, { kind: 'answered' }>> {
     const request = {
       term,

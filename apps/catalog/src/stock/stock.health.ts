@@ -1,7 +1,6 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { LeaderHealthIndicator } from '@quorumkit/leader';
 import { CatalogEpoch, CatalogLeadership, StockStateMachine } from '@toystore/domain/catalog';
-import { LogVersion } from '@toystore/domain/upgrade';
 import { Readiness, type ReadinessResult } from '@toystore/service';
 
 /** The catalog's checks in `/health/ready`. */
@@ -13,11 +12,9 @@ export class StockHealth implements OnModuleInit {
     private readonly epoch: CatalogEpoch,
     private readonly leadership: CatalogLeadership,
     private readonly machine: StockStateMachine,
-    private readonly logVersion: LogVersion,
   ) {}
 
   onModuleInit(): void {
-    this.readiness.register('release', () => this.logVersion.readiness);
     this.readiness.register('log', () => this.checkLog());
   }
 

@@ -15,8 +15,8 @@ export class ToysController {
   }
 
   /**
-   * Imports a toy list. Without `apply=true` it only reports what would change. Clients that send import options use
-   * the alias `/toys/imports`, which older releases lack, so that those fail instead of ignoring the options.
+   * Imports a toy list. Without `apply=true` it only reports what would change. The manual's requests and the lab of
+   * 0.10.0 send import options to `/toys/imports`.
    */
   @Post(['', 'imports'])
   @HttpCode(200)

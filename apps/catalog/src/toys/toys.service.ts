@@ -83,7 +83,7 @@ export class ToysService {
     throw invalidList(`\n${lines.join('\n')}`);
   }
 
-  /** During a rolling upgrade, another catalog may run a release that cannot store the list's optional columns. */
+  /** The list's optional columns need a log version that every catalog must support. */
   private async requireSupportedFields({ toys }: ValidList): Promise<void> {
     const blocker = await this.importToys.upgradeBlockerFor(toys);
     if (blocker !== undefined)

@@ -113,7 +113,7 @@ async function explained<T>(
   }
 }
 
-/** Opens the order file. The file of an earlier release is first replaced, atomically, by one in the current format. */
+/** Opens the order file. A file in an older format is first replaced, atomically, by one in the current format. */
 async function openOrderCsv(file: LineFile): Promise<{ handle: FileHandle; text: string }> {
   const { path } = file;
   const csv = await openForAppending(file);

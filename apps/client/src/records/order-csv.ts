@@ -13,7 +13,7 @@ export function formatOrderRow({ number, name, quantity, key, cost }: Acknowledg
 }
 
 /**
- * Converts the order CSV of an earlier release, which has no byte-order mark and may have no `cost` column. Returns
+ * Converts an order CSV in the older format, which has no byte-order mark and may have no `cost` column. Returns
  * undefined for any other file.
  */
 export function upgradeOrderCsv(csv: string): string | undefined {

@@ -20,7 +20,7 @@ export function compareWithRecord(record: AcknowledgedOrder, response: StoreOrde
   }
 }
 
-/** A missing cost is not a mismatch: a frontend of an earlier release omits costs, and a rollback discards them. */
+/** A missing cost is not a mismatch: orders that were stored before release 0.2.0 have none. */
 function compareCosts({ number, cost }: AcknowledgedOrder, reported: number | undefined): string | undefined {
   if (cost === undefined || reported === undefined || cost === reported) return undefined;
   return `order ${number} was acknowledged with a cost of ${cost.toFixed(2)}, but the store reports ${reported.toFixed(2)}`;

@@ -21,7 +21,7 @@ export class FakeStore {
   /** The cost of each order, by order number. */
   readonly costs = new Map<number, number>();
   stock = 100;
-  /** The unit price. If it is undefined, the store records no costs, like an earlier release. */
+  /** The unit price. If it is undefined, the store records no costs. */
   priceCents: number | undefined;
   private readonly byKey = new Map<string, PeerAnswer>();
 

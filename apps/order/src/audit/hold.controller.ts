@@ -9,7 +9,7 @@ const holdMsMax = 5_000;
 
 /**
  * `/audit/hold` pauses orders, so that the order log and the stock can be read in a consistent state. Each `id` has its
- * own hold. The labs of earlier releases send none, and share one.
+ * own hold. Calls without an `id` share one.
  */
 @Controller(orderRoutes.hold)
 export class HoldController {

@@ -5,7 +5,7 @@ import { withMethods } from '../replication/with-methods.js';
 
 /**
  * Lets a test kill the process before (`after-intent-commit`) or after (`after-debit-answer`) each sale request to the
- * catalog. The first name dates from the release that committed an intent before each sale.
+ * catalog. Despite the first name, no intent is committed before a sale.
  */
 export function withDebitKillPoints(real: HttpTransport, board: FaultBoard): HttpTransport {
   return withMethods(real, {

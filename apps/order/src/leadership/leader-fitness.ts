@@ -1,12 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { FitToLead } from '@quorumkit/leader';
 import { CatalogClient } from '@toystore/contracts';
-import { LogVersion } from '@toystore/domain/upgrade';
 import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
 
 /**
- * The checks that decide whether this replica is fit to lead. A replica that cannot place orders leaves leadership to
- * one that can.
+ * Decides whether this replica is fit to lead. A replica that cannot place orders leaves leadership to one that can.
  */
 @Injectable()
 export class LeaderFitness {
@@ -16,13 +14,7 @@ export class LeaderFitness {
   constructor(
     private readonly catalog: CatalogClient,
     @Inject(ORDER_LIMITS) private readonly limits: OrderLimits,
-    private readonly logVersion: LogVersion,
   ) {}
-
-  @FitToLead('orders')
-  noMemberIsTooOld(): boolean {
-    return this.logVersion.readiness.ready;
-  }
 
   /**
    * `LeaderModule` fails a check that takes more than a second, but a slow catalog is no reason to give up leadership.

@@ -1,7 +1,6 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { LeaderHealthIndicator } from '@quorumkit/leader';
 import { Leadership } from '@toystore/domain/order';
-import { LogVersion } from '@toystore/domain/upgrade';
 import { Readiness, type ReadinessResult } from '@toystore/service';
 
 /** The replica's checks in `/health/ready`. */
@@ -11,13 +10,11 @@ export class OrdersHealth implements OnModuleInit {
     private readonly readiness: Readiness,
     private readonly groupHealth: LeaderHealthIndicator,
     private readonly leadership: Leadership,
-    private readonly logVersion: LogVersion,
   ) {}
 
   onModuleInit(): void {
     this.readiness.register('orders', () => this.checkGroup());
     this.readiness.register('sales', () => this.checkSales());
-    this.readiness.register('release', () => this.logVersion.readiness);
   }
 
   /**

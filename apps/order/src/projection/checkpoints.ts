@@ -11,7 +11,8 @@ export interface CsvCheckpoint {
   readonly bytes: number;
   /**
    * A digest of which of those orders had a time. If the ledger's digest differs later, a snapshot has added or removed
-   * times, and the checkpoint is invalid. Earlier releases omit the digest, and write no times.
+   * times, and the checkpoint is invalid. A checkpoint from before release 0.9.0 has no digest, and its rows have no
+   * times.
    */
   readonly times?: string;
 }

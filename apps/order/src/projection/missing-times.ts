@@ -2,8 +2,9 @@ import type { PlacedOrder } from '@toystore/domain/order';
 import { type Columns, csvRows, timeCellOf } from './orders-csv.js';
 
 /**
- * The side that lacks times of orders which the other side has. That is no contradiction: earlier releases store no
- * times, so an installed snapshot can add or remove them. If both sides lack some, the value is `inLedger`.
+ * The side that lacks times of orders which the other side has. That is no contradiction: snapshots from before release
+ * 0.9.0 have no times, so an installed snapshot can add or remove them. If both sides lack some, the value is
+ * `inLedger`.
  */
 export type MissingTimes = 'inFile' | 'inLedger';
 

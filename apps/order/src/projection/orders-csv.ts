@@ -26,7 +26,7 @@ const content: Columns = [...required, ...optionalFields.map(({ field }) => fiel
 
 /**
  * Returns the columns of `orders.csv`. A column appears once an order has a value in it, or in a column to its right,
- * so that each column keeps its position. Until then, the file has the columns of earlier releases.
+ * so that each column keeps its position.
  */
 export function columnsOf({
   hasOptionalContent,
@@ -40,7 +40,7 @@ export function csvHeader(columns: Columns): string {
   return stringify([columns.map(titleOf)], spreadsheetCsvOptions.start);
 }
 
-/** Returns the known columns that a header names. The file may be from a release that had fewer. */
+/** Returns the known columns that a header names. A stored file may have only some of them. */
 export function columnsIn(header: string): Columns {
   const titles = header.trim().split(',');
   return titles.flatMap((title) => [...content, ...computedFields].filter((column) => titleOf(column) === title));

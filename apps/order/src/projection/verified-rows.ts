@@ -22,7 +22,7 @@ export class VerifiedRows {
     private readonly path: string,
     private readonly file: OrdersFile,
     private readonly ledger: OrderLedger,
-    /** An existing file is compared in its own columns, which may be those of an earlier release. */
+    /** An existing file is compared in its own columns, which may be fewer than the current ones. */
     readonly header: string,
   ) {}
 

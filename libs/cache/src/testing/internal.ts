@@ -1,6 +1,6 @@
 // `@quorumkit/cache/internal/testing`: test support for the other projects of this repository. Any release may change it.
 
-export type { HttpResponse as HttpAnswer, HttpCall, HttpCaller } from '../calls/http-caller.js';
+export type { HttpCall, HttpCaller, HttpResponse } from '../calls/http-caller.js';
 export { PoolCaller } from '../calls/pool-caller.js';
 export type { Scheduler } from '../calls/scheduler.js';
 export type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';

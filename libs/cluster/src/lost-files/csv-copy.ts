@@ -93,11 +93,6 @@ export class CsvCopy {
   }
 }
 
-/** @deprecated Use `CsvCopy.archive`, which passes the file's permissions on to its successor. */
-export function archiveCsv(path: string, cause?: string): Promise<string> {
-  return new CsvCopy(path).archive(cause);
-}
-
 /** Returns the mode for a file that has another group than the intended one. That group gets no more than all others. */
 function withoutGroupPrivileges(mode: number): number {
   return mode & (0o707 | ((mode & 0o007) << 3));

@@ -87,26 +87,6 @@ describeHttpTransport(
 );
 
 describe('StreamTransport', () => {
-  it('falls back to HTTP for a call that the peer does not serve on streams', async () => {
-    const seen: string[] = [];
-    const byHttp = new LoopbackPeer(({ path }) => {
-      seen.push(path);
-      return { kind: 'answer', status: 200 };
-    });
-    const peer = new StreamingPeer(() => ({ kind: 'answer', status: 0 }));
-    const http = new UndiciTransport({ baseUrl: await byHttp.start(), receiver: 'peer' });
-    const baseUrl = await peer.start();
-    const takes = (): boolean => true;
-    const transport = new StreamTransport({ baseUrl, receiver: 'peer', self: 'caller', deriveKey, takes, http });
-    await ready(transport);
-
-    const { status } = await transport.request({ method: 'POST', path: '/new', deadlineMs: 60_000 });
-
-    expect([status, seen]).toEqual([200, ['/new']]);
-    await transport.close();
-    await Promise.all([peer.stop(), byHttp.stop()]);
-  });
-
   it('sends new calls over HTTP while the stream is silent, without failing the call that waits on it', async () => {
     const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
     const peer = new StreamingPeer(() => ({ kind: 'stay_silent' }));

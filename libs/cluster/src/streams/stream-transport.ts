@@ -36,11 +36,6 @@ const silenceRange = { minMs: 1_000, maxMs: 4_000 };
 
 const deadlines = new Deadlines();
 const nothing = Buffer.alloc(0);
-/**
- * The status with which a process of another release reports that it does not serve this call on streams. The call is
- * then sent over HTTP.
- */
-const notServed = 0;
 
 /** Multiplexes calls to one process on a persistent connection, with the same responses and errors as over HTTP. */
 export class StreamTransport implements HttpTransport {
@@ -99,8 +94,7 @@ export class StreamTransport implements HttpTransport {
 
   private send(call: TransportCall): Promise<TransportAnswer> {
     const { method, path, headers = {}, body = nothing, deadlineMs, signal } = call;
-    const { http, receiver } = this.options;
-    const target = { method, path, receiver };
+    const target = { method, path, receiver: this.options.receiver };
     const startedAt = performance.now();
     if (this.stream.inFlight === 0) this.silentSince = startedAt - this.abandonedMs;
     return new Promise((resolve, reject) => {
@@ -129,8 +123,7 @@ export class StreamTransport implements HttpTransport {
           this.abandonedMs = 0;
           this.silence.responded(this.silentSince - startedAt);
           const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
-          if (status !== notServed) resolve({ status, headers: responseHeaders, body: response });
-          else resolve(http.request({ ...call, deadlineMs: deadlineMs - (performance.now() - startedAt) }));
+          resolve({ status, headers: responseHeaders, body: response });
         },
         failed: (cause) => {
           settled();

@@ -24,10 +24,7 @@ interface Call {
   readonly path?: string | undefined;
 }
 
-/**
- * Sends a call, inside a client span if the call belongs to an order. The trace context is sent in headers, which
- * earlier releases ignore.
- */
+/** Sends a call, inside a client span if the call belongs to an order. The trace context is sent in headers. */
 export function traceCall(
   call: TransportCall,
   receiver: string,

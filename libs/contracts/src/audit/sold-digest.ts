@@ -2,7 +2,7 @@ export const emptySoldDigest = '0000000000000000';
 
 /** A sale as the catalog records it, or the corresponding placed order in the order log. */
 export interface Sale {
-  /** The sale's id in the digest: the result of `digestIdOfSale`, or the log index of an earlier release's intent. */
+  /** The sale's id in the digest: the result of `digestIdOfSale`, or the log index of an intent of release 0.1.0. */
   intent: number;
   name: string;
   quantity: number;
@@ -10,7 +10,7 @@ export interface Sale {
 
 /**
  * @internal Returns the id under which a numbered sale enters the digest. It is negative, because the positive ids
- * belong to the intents that the first release logged. Stored digests contain these ids, so they must not change.
+ * belong to the intents that release 0.1.0 logged. Stored digests contain these ids, so they must not change.
  */
 export function digestIdOfSale(number: number): number {
   return -number;

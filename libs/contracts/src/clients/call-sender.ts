@@ -1,5 +1,3 @@
-import { logVersionMax } from '../orders/log-version.js';
-import { headerNames } from '../routes.js';
 import type { HttpTransport, TransportAnswer, TransportCall } from '../transport/http-transport.js';
 import type { CallTarget } from '../transport/transport-error.js';
 
@@ -20,11 +18,6 @@ export interface CallOptions {
 export interface Exchanged {
   readonly response: TransportAnswer;
   readonly target: CallTarget;
-}
-
-/** Requests all response fields. Releases up to 0.9.0 omit some, such as costs, without `Log-Version`. */
-export function withAllFields({ deadlineMs, signal, isRepeat, headers }: CallOptions): CallOptions {
-  return { deadlineMs, signal, isRepeat, headers: { [headerNames.logVersion]: String(logVersionMax), ...headers } };
 }
 
 const jsonHeaders = { 'content-type': 'application/json' } as const;

@@ -19,7 +19,7 @@ import {
   type Unavailable,
   unavailableOrThrow,
 } from './read-response.js';
-import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
+import { type CallOptions, CallSender } from './call-sender.js';
 
 export type StockResult =
   | { readonly kind: 'stock'; readonly stock: StockView }
@@ -60,8 +60,6 @@ export type SessionResult =
       /** The version of the catalog's data. It already reflects all the earlier sales that `till` lists. */
       readonly version?: string | undefined;
     }
-  /** The catalog, or one of its standbys, runs a release that is too old to support `openSession` and `sell`. */
-  | { readonly kind: 'no_tills'; readonly status?: number }
   | { readonly kind: 'stale_term'; readonly term: number }
   | Unavailable;
 
@@ -101,8 +99,6 @@ export type ToyImportResult =
 const importQueryLengthMax = 4_000;
 const optionsTooLong =
   'The import options are too long; nothing was changed. Use --ignore-others, patterns with *, or column numbers such as "#3".';
-const optionsUnsupported =
-  'The catalog runs an earlier release, which does not support import options; nothing was changed. Upgrade the catalog first.';
 
 export type ToyListResult = { readonly kind: 'list'; readonly list: string } | Unavailable;
 
@@ -111,13 +107,13 @@ export interface ToyImportOptions extends CallOptions {
   readonly apply: boolean;
   /** The character encoding of the list. Default UTF-8. */
   readonly encoding?: string | undefined;
-  /** Options that control how the list is read. A catalog that does not support them rejects the import. */
+  /** Options that control how the list is read. */
   readonly listOptions?: ToyListOptions | undefined;
 }
 
 export type ToyCorrectionResult =
   | { readonly kind: 'corrected'; readonly report: ToyCorrectionReport }
-  /** The toy is not in the catalog, the request cannot be applied, or a catalog runs an earlier release. */
+  /** The toy is not in the catalog, the request cannot be applied, or a catalog may not support the change. */
   | { readonly kind: 'unknown_product' | 'rejected' | 'unsupported'; readonly detail: string }
   /** The change to the toy may have been applied. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly detail: string }
@@ -205,20 +201,14 @@ export class CatalogClient {
 
   /** Opens the session that an order leader needs for `sell`. A retry is safe: only the latest session is valid. */
   async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
-    const { response, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
+    const { response, target } = await this.sender.post(catalogRoutes.sessions, { term }, options);
     if (response.status === 200) {
       const version = catalogVersionOf(response.headers[headerNames.minCatalogSeq]);
       return { kind: 'till', till: readMessage(SessionView, response, target), version };
     }
     const problem = readProblem(response);
-    if (problem.status === 404 || problem.status === 501) return { kind: 'no_tills', status: problem.status };
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', term + 1) };
     return unavailableOrThrow(problem, target);
-  }
-
-  /** @deprecated Use `openSession`. */
-  openTill(term: number, options: CallOptions = {}): Promise<SessionResult> {
-    return this.openSession(term, options);
   }
 
   /**
@@ -229,7 +219,6 @@ export class CatalogClient {
     const { response, target } = await this.sender.post(catalogRoutes.logVersion, { version }, options);
     if (response.status === 204) return { kind: 'raised' };
     const problem = readProblem(response);
-    if (problem.status === 404) return { kind: 'refused', detail: 'the catalog is of an earlier release' };
     if (problem.status === 501) return { kind: 'refused', detail: problem.detail };
     return unavailableOrThrow(problem, target);
   }
@@ -240,11 +229,7 @@ export class CatalogClient {
    */
   async sell(batch: SalesBatch, options: SalesCallOptions = {}): Promise<SalesBatchResult> {
     const headers = { ...options.headers, ...writeMaxPrices(options.maxPrices ?? []) };
-    const { response, target } = await this.sender.post(
-      catalogRoutes.sales,
-      batch,
-      withAllFields({ ...options, headers }),
-    );
+    const { response, target } = await this.sender.post(catalogRoutes.sales, batch, { ...options, headers });
     if (response.status === 200) {
       const { results } = readMessage(SaleResults, response, target);
       const version = catalogVersionOf(response.headers[headerNames.minCatalogSeq]);
@@ -268,16 +253,11 @@ export class CatalogClient {
   ): Promise<ToyImportResult> {
     const query = new URLSearchParams({ apply: String(apply), ...(encoding !== undefined && { encoding }) });
     for (const [name, values] of Object.entries(listOptions)) for (const value of values) query.append(name, value);
-    // An import with options uses a separate route. On `/toys`, a catalog of an earlier release would ignore the
-    // options and import the wrong toys.
-    const hasOptions = Object.keys(listOptions).length > 0;
-    const path = hasOptions ? `${catalogRoutes.toys}/imports` : catalogRoutes.toys;
     if (query.toString().length > importQueryLengthMax) return { kind: 'refused', detail: optionsTooLong };
-    const { response, target } = await this.sender.post(`${path}?${query.toString()}`, list, options);
+    const { response, target } = await this.sender.post(`${catalogRoutes.toys}?${query.toString()}`, list, options);
     if (response.status === 200) return { kind: 'report', report: readMessage(ToyImportReport, response, target) };
     const problem = readProblem(response);
     if (problem.code === 'validation-failed') return { kind: 'refused', detail: problem.detail };
-    if (hasOptions && problem.status === 404) return { kind: 'refused', detail: optionsUnsupported };
     return unavailableOrThrow(problem, target);
   }
 
@@ -290,22 +270,20 @@ export class CatalogClient {
 
   /** Sets the stock or price of a toy, or removes it. A retry is safe only with the same `key`. */
   async correctToy(correction: ToyCorrection, options: CallOptions = {}): Promise<ToyCorrectionResult> {
-    const route = correction.add === undefined ? catalogRoutes.corrections : catalogRoutes.deliveries;
-    const { response, target } = await this.sender.post(route, correction, options);
+    const { response, target } = await this.sender.post(catalogRoutes.corrections, correction, options);
     if (response.status === 200)
       return { kind: 'corrected', report: readMessage(ToyCorrectionReport, response, target) };
     const problem = readProblem(response);
     const { status, code, detail } = problem;
     if (code === 'unknown-product') return { kind: 'unknown_product', detail };
     if (code === 'validation-failed' || status === 409 || status === 422) return { kind: 'rejected', detail };
-    if (status === 404) return { kind: 'unsupported', detail: 'the leading catalog is of an earlier release' };
     if (status === 501) return { kind: 'unsupported', detail };
     if (status === 504) return { kind: 'outcome_unknown', detail };
     if (status === 421) return { kind: 'unavailable', detail, retryAfterMs: problem.retryAfterMs };
     return unavailableOrThrow(problem, target);
   }
 
-  /** With `products: false`, the list of products is empty, unless the catalog runs a release that ignores the option. */
+  /** With `products: false`, the list of products is empty. */
   audit({
     products = true,
     ...options
@@ -322,7 +300,7 @@ export class CatalogClient {
   }
 
   private async readAudit(path: string, options: CallOptions): Promise<CatalogAuditResult> {
-    const { response, target } = await this.sender.get(path, withAllFields(options));
+    const { response, target } = await this.sender.get(path, options);
     if (response.status === 200) return { kind: 'audit', audit: readMessage(CatalogAudit, response, target) };
     return unavailableOrThrow(readProblem(response), target);
   }

@@ -15,7 +15,7 @@ import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.
 import type { HttpTransport } from '../transport/http-transport.js';
 
 import { readMessage, readProblem, type Unavailable, unavailableOrThrow, unexpected } from './read-response.js';
-import { type CallOptions, CallSender, type Exchanged, withAllFields } from './call-sender.js';
+import { type CallOptions, CallSender, type Exchanged } from './call-sender.js';
 
 /** An order, with the options of the call that places it. */
 export interface OrderToPlace extends OrderRequest {
@@ -56,11 +56,12 @@ export class OrderClient {
       [headerNames.deadlineMs]: String(Math.max(0, Math.floor(deadlineMs))),
       ...(maxCostCents !== undefined && writeMaxCost(toDecimal(maxCostCents))),
     };
-    const { response, target } = await this.sender.post(
-      orderRoutes.orders,
-      contentOf(order),
-      withAllFields({ headers, deadlineMs, signal, isRepeat }),
-    );
+    const { response, target } = await this.sender.post(orderRoutes.orders, contentOf(order), {
+      headers,
+      deadlineMs,
+      signal,
+      isRepeat,
+    });
     if (response.status === 200) {
       return readPlaced(readMessage(OrderPlacedView, response, target), response.headers);
     }
@@ -72,7 +73,7 @@ export class OrderClient {
   }
 
   async getOrder(number: number, options: CallOptions = {}): Promise<OrderResult> {
-    const { response, target } = await this.sender.get(orderPath(number), withAllFields(options));
+    const { response, target } = await this.sender.get(orderPath(number), options);
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderView, response, target) };
     const problem = readProblem(response);
     if (problem.code === 'order-not-found') return { kind: 'absent' };
@@ -85,7 +86,7 @@ export class OrderClient {
    * order.
    */
   async ordersAfter(after: number, options: CallOptions = {}): Promise<OrdersPageResult> {
-    const { response, target } = await this.sender.get(ordersAfterPath(after), withAllFields(options));
+    const { response, target } = await this.sender.get(ordersAfterPath(after), options);
     if (response.status === 200) return { kind: 'page', page: readMessage(OrdersPage, response, target) };
     const problem = readProblem(response);
     if (problem.status === 421) return readNotLeader(problem);
@@ -100,7 +101,7 @@ export class OrderClient {
     path: string,
     options: CallOptions = {},
   ): Promise<({ readonly kind: 'response' } & Exchanged) | NotLeader | Unavailable> {
-    const { response, target } = await this.sender.get(path, withAllFields(options));
+    const { response, target } = await this.sender.get(path, options);
     if (response.status >= 400) {
       const problem = readProblem(response);
       const { status, detail, retryAfterMs, members } = problem;

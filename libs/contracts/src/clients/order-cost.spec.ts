@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { logVersionWithCosts } from '../orders/log-version.js';
 import { headerNames } from '../routes.js';
-import { type OpenSale, withoutCost } from '../sales/sale.js';
+import type { OpenSale } from '../sales/sale.js';
 import { MemoryTransport } from '../testing/memory-transport.js';
 
 import { CatalogClient } from './catalog-client.js';
@@ -14,17 +13,11 @@ const order = { ...content, key: 'k', deadlineMs: 5_000 };
 const keyed = { ...content, key: 'k', fingerprint: '0123456789abcdef' };
 const sale: OpenSale = { ...keyed, outcome: 'sold', costCents: 7_797 };
 
-/** A fake service of 0.9.0, which sends costs only if the caller's `Log-Version` supports them. */
-const serving = (respond: (acceptsCosts: boolean) => unknown): MemoryTransport =>
-  new MemoryTransport(({ headers }) => ({
-    kind: 'answer',
-    status: 200,
-    json: respond(Number(headers[headerNames.logVersion]) >= logVersionWithCosts),
-  }));
+const serving = (json: unknown): MemoryTransport => new MemoryTransport(() => ({ kind: 'answer', status: 200, json }));
 
 describe('the cost of an order', () => {
   it('is requested by StoreClient only when the caller passes the option include=cost', async () => {
-    const transport = serving(() => ({ data: { order_number: 7, number: 7, ...content, cost: 77.97 } }));
+    const transport = serving({ data: { order_number: 7, number: 7, ...content, cost: 77.97 } });
     const store = new StoreClient(transport);
 
     expect(await store.placeOrder({ ...order, include: 'cost' })).toMatchObject({ cost: 77.97 });
@@ -42,7 +35,7 @@ describe('the cost of an order', () => {
     [0, '0.00'],
     [undefined, undefined],
   ])('is limited to the cent by StoreClient, outside the body (maxCost: %s)', async (maxCost, header) => {
-    const transport = serving(() => ({ data: { order_number: 7 } }));
+    const transport = serving({ data: { order_number: 7 } });
 
     await new StoreClient(transport).placeOrder({ ...order, maxCost });
 
@@ -50,17 +43,17 @@ describe('the cost of an order', () => {
     expect(JSON.parse(String(transport.calls[0]?.body))).toEqual(content);
   });
 
-  it('is always requested by OrderClient from an order replica', async () => {
-    const placing = serving((acceptsCosts) => ({ order_number: 7, ...(acceptsCosts && { cost: 77.97 }) }));
-    const finding = serving((acceptsCosts) => ({ number: 7, ...content, ...(acceptsCosts && { cost: 77.97 }) }));
+  it('is read by OrderClient from an order replica', async () => {
+    const placing = serving({ order_number: 7, cost: 77.97 });
+    const finding = serving({ number: 7, ...content, cost: 77.97 });
 
     expect(await new OrderClient(placing).placeOrder(order)).toMatchObject({ cost: 77.97 });
     expect(await new OrderClient(finding).getOrder(7)).toMatchObject({ order: { cost: 77.97 } });
   });
 
-  it('is always requested by CatalogClient from the catalog', async () => {
-    const selling = serving((acceptsCosts) => ({ results: [acceptsCosts ? sale : withoutCost(sale)] }));
-    const opening = serving((acceptsCosts) => ({ till: 1, first: 1, open: [acceptsCosts ? sale : withoutCost(sale)] }));
+  it('is read by CatalogClient from the catalog', async () => {
+    const selling = serving({ results: [sale] });
+    const opening = serving({ till: 1, first: 1, open: [sale] });
     const batch = { term: 1, till: 1, first: 1, recordedThrough: 0, orders: [keyed] };
 
     expect(await new CatalogClient(selling).sell(batch)).toMatchObject({ results: [{ costCents: 7_797 }] });

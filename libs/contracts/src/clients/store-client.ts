@@ -36,7 +36,7 @@ export interface ProductCallOptions extends CallOptions {
 }
 
 interface IncludeQuery {
-  /** A frontend of 0.10.0 or earlier returns only the computed fields that this list names, such as `cost,time`. */
+  /** A frontend of 0.10.0 returns only the computed fields that this list names, such as `cost,time`. */
   readonly include?: string;
 }
 

@@ -12,8 +12,8 @@ export const debitOutcomes = ['sold', 'insufficient_stock', 'unknown_product', '
 export type DebitOutcome = (typeof debitOutcomes)[number];
 
 /**
- * One idempotent stock decrement. Older releases log an order request first and take its stock afterwards. `intent` is
- * the index of that log entry, and identifies the decrement permanently.
+ * One idempotent stock decrement. A log of release 0.1.0 has an entry for each order request from before its stock was
+ * taken. `intent` is the index of that log entry, and identifies the decrement permanently.
  */
 export class Debit {
   @IntegerProperty({ min: 1 })

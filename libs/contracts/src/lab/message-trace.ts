@@ -32,6 +32,3 @@ export interface MessageTrace {
  * time. The replica records messages only while a client polls this route.
  */
 export const messageTracePath = '/message-trace';
-
-/** An alias of {@link messageTracePath}. Replicas serve both paths. */
-export const talkPath = '/talk';

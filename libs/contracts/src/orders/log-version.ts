@@ -4,14 +4,14 @@ import { IntegerProperty } from '../validation/property.js';
 import { optionalFields } from './order-content.js';
 
 /**
- * The lowest log format version that a process must support to run alongside this release. From this version on, the
- * catalog debits an order's stock before the order is written to the order log.
+ * The log format version of `sales` entries. From this version on, the catalog debits an order's stock before the order
+ * is written to the order log.
  */
 export const logVersionMin = 2;
 
 /**
- * The first log format version that includes the cost of an order. Processes advertise support for it, but no log ever
- * requires it, because earlier releases can apply entries with costs, and ignore the costs.
+ * The first log format version that includes the cost of an order. No log ever requires it, because a process can
+ * ignore the costs in an entry. It only reserves its number.
  */
 export const logVersionWithCosts = 4;
 

@@ -22,7 +22,7 @@ export class OrderView extends OrderContent {
 /** A field that the store computes: each one that `OrderView` declares itself, except the number. */
 export type ComputedField = Exclude<keyof OrderView, keyof OrderContent | 'number'>;
 
-/** The computed fields of an order. Any of them may be missing, because earlier releases did not record it. */
+/** The computed fields of an order. Any of them may be missing, because a stored order may predate the field. */
 export type ComputedFields = { readonly [Field in ComputedField]?: OrderView[Field] | undefined };
 
 /** What each computed field is, in the order of responses and of the columns of `orders.csv`. Add a new one at the end. */

@@ -4,7 +4,7 @@ import { problemDetails } from './problem-details.js';
 import { type ProblemCode, problemCodeOf, problemTypes, problemTypeUri } from './problem-types.js';
 
 describe('problemDetails', () => {
-  it('returns the standard problem+json fields and the legacy error field', () => {
+  it('returns the standard problem+json fields and the error field', () => {
     expect(problemDetails('unknown-product', "There is no product 'tuxx'.", { instance: '/products/tuxx' })).toEqual({
       type: 'urn:toystore:problem:unknown-product',
       title: 'There is no such product',

@@ -3,7 +3,7 @@ import { IntegerProperty, ListProperty, MessageProperty, PriceProperty, TextProp
 
 import { type ProblemCode, problemTypes, problemTypeUri } from './problem-types.js';
 
-/** The legacy error format, for clients that predate problem details. */
+/** The `error` member of a problem document: its status and message. */
 export class ErrorSummary {
   @IntegerProperty({ min: 400, max: 599, example: 404, description: 'the HTTP status' })
   code!: number;
@@ -12,7 +12,7 @@ export class ErrorSummary {
   message!: string;
 }
 
-/** The body of every error response: RFC 9457 problem details, plus the legacy `error` member. */
+/** The body of every error response: RFC 9457 problem details, plus the `error` member. */
 export class ProblemDetails {
   @TextProperty({ lengthMax: 128, example: 'urn:toystore:problem:unknown-product' })
   type!: string;

@@ -43,8 +43,8 @@ function looksLikeValue(name: string): boolean {
  * A product name as a cell of a toy list, which is edited in a spreadsheet and imported again. In addition to
  * `toSpreadsheetText`, this puts a tab before a name that a spreadsheet would convert, such as `007`, `1-2` or `May 4`.
  *
- * The marker is a tab because every release trims the cells of a toy list, and no name starts with white space. An
- * earlier release would import an apostrophe as part of the name.
+ * The marker is a tab because an import trims the cells of a toy list, and no name starts with white space. An
+ * apostrophe could be part of a name.
  */
 export function toSpreadsheetName(name: string): string {
   const cell = toSpreadsheetText(name);

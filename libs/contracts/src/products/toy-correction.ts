@@ -15,7 +15,7 @@ export const correctedQuantityMax = 999_999_999;
 
 /**
  * The body of the catalog's `POST /toys/corrections`. The action `set` needs `priceCents`, or one of `quantity` and
- * `add`, or both. `remove` takes none. With `add`, clients use the alias `/toys/deliveries`, which earlier releases lack.
+ * `add`, or both. `remove` takes none.
  */
 export class ToyCorrection {
   @TextProperty({ lengthMax: 64, description: 'idempotency key: a retry with the same key is not applied again' })
@@ -50,7 +50,7 @@ export class ToyCorrectionReport {
 
   @FlagProperty({
     description:
-      "true for the store's first correction or first delivery, after which earlier releases cannot open its data",
+      "true for the store's first correction or first delivery, which raises the version of the catalog's log",
   })
   endedRollback!: boolean;
 }

@@ -132,6 +132,6 @@ export class ToyImportReport {
   @IntegerProperty({ description: 'toys in the catalog that are not in the list; they are kept' })
   unlisted!: number;
 
-  @MessageProperty(ToyListReading, { optional: true, description: 'absent if the catalog runs an earlier release' })
+  @MessageProperty(ToyListReading, { optional: true })
   reading?: ToyListReading;
 }

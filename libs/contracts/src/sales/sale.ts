@@ -91,7 +91,7 @@ export class SaleResults {
   results!: SaleResult[];
 }
 
-/** Returns a copy of the sale without `costCents`, which is the form that earlier releases use. */
+/** Returns a copy of the sale without `costCents`, which is the form that the catalog's snapshots store. */
 export function withoutCost<T extends SaleResult>(sale: T): T {
   const { costCents: _costCents, ...rest } = sale;
   return rest as T;

@@ -2,7 +2,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import type { LookupFunction } from 'node:net';
 
-import type { AxiosInstance, AxiosRequestConfig, AxiosResponse } from 'axios';
+import type { AxiosInstance, AxiosRequestConfig } from 'axios';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
@@ -32,14 +32,11 @@ export interface AxiosTransportOptions extends TransportOptions {
   readonly onStale?: () => void;
 }
 
-type Dispatch = (config: AxiosRequestConfig) => Promise<AxiosResponse<Buffer>>;
-
 type AbortReason = 'deadline' | 'caller';
 
 /** The state of one call, which is shared by its first request and its retry after a 401 response. */
 interface Exchange {
   readonly signal: AbortSignal;
-  readonly dispatch: Dispatch;
   /** Whether the current request is known to be waiting for a connection, so that the peer cannot have received it. */
   isUnsent: boolean;
 }
@@ -74,12 +71,7 @@ export class AxiosTransport implements HttpTransport {
     this.repeatAgent = new this.protocol.Agent(pool);
   }
 
-  request(call: TransportCall): Promise<TransportAnswer> {
-    return this.requestWith(call, (config) => this.httpService.axiosRef.request(config));
-  }
-
-  /** @internal Sends a call with another function in place of `HttpService`. It is public because 0.7.0 released it. */
-  async requestWith(call: TransportCall, dispatch: Dispatch): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportAnswer> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.options.receiver };
     const error = errorBeforeSending(call, target, { isClosed: this.isClosed });
     if (error !== undefined) throw error;
@@ -94,7 +86,7 @@ export class AxiosTransport implements HttpTransport {
     const onAbort = giveUp('caller');
     call.signal?.addEventListener('abort', onAbort, { once: true });
     this.inFlight.add(abort);
-    const exchange: Exchange = { signal: abort.signal, dispatch, isUnsent: false };
+    const exchange: Exchange = { signal: abort.signal, isUnsent: false };
     if (call.isRepeat === true) this.closeIdleConnections();
     try {
       const reply = await this.send(call, prepareCall(call, this.options), exchange);
@@ -127,7 +119,7 @@ export class AxiosTransport implements HttpTransport {
   }
 
   private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
-    const reply = await exchange.dispatch(this.configOf(call, prepared, exchange));
+    const reply = await this.httpService.axiosRef.request<Buffer>(this.configOf(call, prepared, exchange));
     return { status: reply.status, headers: reply.headers as TransportAnswer['headers'], body: reply.data };
   }
 

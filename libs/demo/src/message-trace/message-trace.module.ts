@@ -1,11 +1,11 @@
 import { Controller, Get, Global, Inject, Module, Query } from '@nestjs/common';
-import { type MessageTrace, messageTracePath, talkPath } from '@toystore/contracts';
+import { type MessageTrace, messageTracePath } from '@toystore/contracts';
 import { OBSERVER } from '@toystore/domain/observer';
 import { SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { MessageTracer } from './message-tracer.js';
 
-/** `GET /message-trace` (or `/talk`) returns this replica's log tail and, if `since` is given, its Raft messages. */
-@Controller([messageTracePath, talkPath])
+/** `GET /message-trace` returns this replica's log tail and, if `since` is given, its Raft messages. */
+@Controller(messageTracePath)
 export class MessageTraceController {
   constructor(@Inject(MessageTracer) private readonly tracer: MessageTracer) {}
 

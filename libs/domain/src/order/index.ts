@@ -9,10 +9,6 @@ export { OrderStateMachine } from './ledger/order-state-machine.js';
 export type { PlacedOrder } from './ledger/placed-orders.js';
 export { Leadership } from './batching/leadership.js';
 export { createOrderService, type OrderReplicaParts, type OrderServicePorts, type OrderLog } from './order-service.js';
-export type {
-  /** @deprecated Use `OrderReplicaParts`. */
-  OrderReplicaParts as OrderService,
-} from './order-service.js';
 export { type AdmissionOptions, admissionOptionsDefault } from './admission/admission-options.js';
 export { type OrderWithDeadline, PlaceOrder } from './admission/place-order.js';
 export { FindOrder } from './querying/find-order.js';

@@ -57,7 +57,7 @@ export function reconcile(orders: Orders, stock: Stock): Reconciliation {
   };
 }
 
-/** Settles the orders that an earlier release logged before their sale, as a new leader would. */
+/** Settles the orders that release 0.1.0 logged before their sale, as a new leader would. */
 function settleIntents(orders: Orders, stock: Stock): void {
   const debits = orders.ledger.legacy.openIntents().map(({ intent, name, quantity }) => ({ intent, name, quantity }));
   if (debits.length === 0) return;

@@ -1,7 +1,6 @@
-import { Logger, type OnApplicationBootstrap, type OnModuleDestroy, type Provider } from '@nestjs/common';
+import { type OnApplicationBootstrap, type OnModuleDestroy, type Provider } from '@nestjs/common';
 import { type HostedGroup, LeaderGroups, type ReplicatedLog } from '@quorumkit/leader';
 import { logVersionMax } from '@toystore/contracts';
-import { OldMemberCheck, type Readiness } from './old-member-check.js';
 
 /**
  * Raises the log version. After this entry, the log may contain the features of `version`. A member that does not
@@ -24,10 +23,9 @@ const retryIntervalMs = 500;
  * raised when a new feature is first used, not when the release is installed. Until then, a downgrade is possible.
  *
  * For a member that does not respond, the version that it last reported is used, so one dead member does not block a
- * new feature. If that member restarts with an earlier release, it stops at the entry that raised the version.
+ * new feature. If that member restarts without support for the feature, it stops at the entry that raised the version.
  */
 export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly oldMembers = new OldMemberCheck(new Logger(LogVersion.name));
   /**
    * The version that each other member last reported, or undefined if it has not responded since this process started.
    */
@@ -40,11 +38,6 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   /** The format version of the replicated log, according to the entries that this member has applied. */
   get current(): number {
     return this.group.commandsNeeded;
-  }
-
-  /** Not ready while another member is too old for a rolling upgrade. */
-  get readiness(): Readiness {
-    return this.oldMembers.readinessAt(this.current);
   }
 
   /**
@@ -92,7 +85,6 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   private async queryMembers(): Promise<void> {
     const responses = await this.group.commandsOfOthers();
     this.reported = new Map(responses.map(({ id, commands }) => [id, commands ?? this.reported.get(id)]));
-    this.oldMembers.update(responses);
   }
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CatalogClient, OrderClient } from '@toystore/contracts';
-import { MemoryTransport, type MemoryPeer } from '@toystore/contracts/testing';
+import { MemoryTransport, type ScriptedPeer } from '@toystore/contracts/testing';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
@@ -16,7 +16,7 @@ const metrics = [
   'cache_publisher_ack_wait_running_seconds_total 2.5',
 ];
 
-function catalog(state: ProcessState, response: MemoryPeer) {
+function catalog(state: ProcessState, response: ScriptedPeer) {
   const spec = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' })[0];
   const transport = new MemoryTransport(response, 'catalog');
   const clients = { orders: new OrderClient(transport), catalog: new CatalogClient(transport) };
@@ -25,7 +25,7 @@ function catalog(state: ProcessState, response: MemoryPeer) {
 }
 
 const responding =
-  (lines: readonly string[]): MemoryPeer =>
+  (lines: readonly string[]): ScriptedPeer =>
   () => ({ kind: 'answer', status: 200, body: Buffer.from(lines.join('\n')) });
 
 describe('cacheWaitsOf, which reports how long sales waited for caches to acknowledge invalidations', () => {
@@ -39,7 +39,7 @@ describe('cacheWaitsOf, which reports how long sales waited for caches to acknow
     });
   });
 
-  it.each<[string, ProcessState, MemoryPeer]>([
+  it.each<[string, ProcessState, ScriptedPeer]>([
     ['is dead', 'dead', responding(metrics)],
     ['is paused', 'paused', responding(metrics)],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' })],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CatalogClient, OrderClient } from '@toystore/contracts';
-import { MemoryTransport, type MemoryPeer } from '@toystore/contracts/testing';
+import { MemoryTransport, type ScriptedPeer } from '@toystore/contracts/testing';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
@@ -10,7 +10,7 @@ import type { ServicePeer } from './service-peers.js';
 const spec = storeTopology({ basePort: 8080, frontends: 2, dataDir: '/d', repoRoot: '/r' }).at(-1);
 if (spec === undefined) throw new Error('The topology is empty.');
 
-function frontend(state: ProcessState, response: MemoryPeer): { supervised: SupervisedService; peer: ServicePeer } {
+function frontend(state: ProcessState, response: ScriptedPeer): { supervised: SupervisedService; peer: ServicePeer } {
   if (spec === undefined) throw new Error('The topology is empty.');
   const internal = new MemoryTransport(response, spec.name);
   const transport = new MemoryTransport(() => ({ kind: 'stay_silent' }), 'the public port');
@@ -68,7 +68,7 @@ describe('explainAt, which asks a frontend how its cache would serve a product',
     });
   });
 
-  it.each<[string, ProcessState, MemoryPeer, RegExp]>([
+  it.each<[string, ProcessState, ScriptedPeer, RegExp]>([
     ['is paused', 'paused', () => ({ kind: 'answer', status: 200, json: held }), /it is paused/],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' }), /./],
     ['responds with 401', 'running', () => ({ kind: 'answer', status: 401, json: {} }), /responded with 401/],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CatalogClient, OrderClient, type OrderAudit, type OrderView } from '@toystore/contracts';
-import { MemoryTransport, type MemoryAnswer, type MemoryPeer } from '@toystore/contracts/testing';
+import { MemoryTransport, type PeerAnswer, type ScriptedPeer } from '@toystore/contracts/testing';
 import type { ServicePeer } from '../observation/service-peers.js';
 import { storeTopology } from '../topology/store-topology.js';
 import { takeSnapshot } from './take-snapshot.js';
@@ -9,7 +9,7 @@ import { verifyStore } from './verify-store.js';
 const topology = storeTopology({ basePort: 8080, dataDir: '/d', repoRoot: '/r' });
 const noDigest = '0000000000000000';
 
-function peerOf(name: string, response: MemoryPeer): ServicePeer {
+function peerOf(name: string, response: ScriptedPeer): ServicePeer {
   const spec = topology.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`no ${name} in the topology`);
   const transport = new MemoryTransport(response, name);
@@ -22,7 +22,7 @@ function peerOf(name: string, response: MemoryPeer): ServicePeer {
   };
 }
 
-const json = (value: unknown): MemoryAnswer => ({ kind: 'answer', status: 200, json: value });
+const json = (value: unknown): PeerAnswer => ({ kind: 'answer', status: 200, json: value });
 
 function auditOf(replica: string, orders: readonly OrderView[], over: Partial<OrderAudit> = {}): OrderAudit {
   const index = orders.length * 2;

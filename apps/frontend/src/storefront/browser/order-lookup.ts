@@ -50,7 +50,7 @@ function describeFound(order: OrderView, currency: string | undefined): string {
   const summary = `Order ${order.number}: ${describeOrder(order, currency === undefined ? undefined : order.cost, currency)}.`;
   if (order.time === undefined) return summary;
   // The list of orders has the same format. It is not imported, because during a rolling upgrade the other file may come
-  // from the previous release, and a missing export would stop the whole page.
+  // from release 0.10.0, and a missing export would stop the whole page.
   const time = new Date(order.time).toLocaleString('en-US', { dateStyle: 'medium', timeStyle: 'short' });
   return `${summary}\nPlaced on ${time}.`;
 }

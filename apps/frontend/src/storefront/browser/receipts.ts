@@ -7,7 +7,10 @@ export interface Receipt {
   readonly purchase: Purchase;
   readonly orderNumber: number;
   readonly cost?: number | undefined;
-  /** The store's time of the order. It is missing if the store has none, or if an earlier release saved the receipt. */
+  /**
+   * The store's time of the order. It is missing if the store has none, or if the receipt was saved before release
+   * 0.9.0.
+   */
   readonly time?: string | undefined;
   readonly storeTag: string;
   /** The browser's clock, which only sorts the receipts. */

@@ -25,7 +25,7 @@ export type CorrectionOutcome =
   | (CorrectionVerdict & { readonly replayed: boolean })
   /** The idempotency key was already used for a different correction. Nothing was changed. */
   | { readonly kind: 'key_reused' }
-  /** The catalog replicas named in `blocker` may run a release that lacks this kind of change. Nothing changed. */
+  /** The catalog replicas named in `blocker` may not support this kind of change. Nothing changed. */
   | { readonly kind: 'unsupported'; readonly blocker: string }
   /** The toy's update may be committed, and the caches not invalidated yet. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly error: unknown };

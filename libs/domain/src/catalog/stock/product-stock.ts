@@ -12,9 +12,9 @@ export interface ProductFigures {
   readonly current: number;
   /** The log index of the last entry that changed `current`. */
   readonly changedAt: number;
-  /** Net units added by stock corrections. Absent until the first, so the state digest matches earlier releases'. */
+  /** Net units added by stock corrections. Absent until the first, so that stored state digests stay valid. */
   readonly adjusted?: number;
-  /** The optional fields. Absent if the product has none, so the state digest matches earlier releases'. */
+  /** The optional fields. Absent if the product has none, so that stored state digests stay valid. */
   readonly details?: ProductDetails;
 }
 

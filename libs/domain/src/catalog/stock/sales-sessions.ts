@@ -8,8 +8,8 @@ export interface SessionContents {
   readonly till: number;
   readonly recordedThrough: number;
   /**
-   * The sales that may not be in the order log yet. Their costs are omitted, because earlier releases restore these
-   * sales verbatim, and send them to leaders that reject unknown fields.
+   * The sales that may not be in the order log yet. Their costs are omitted, because the snapshot format stores them
+   * separately, in `openCosts`.
    */
   readonly open: readonly OpenSale[];
 }

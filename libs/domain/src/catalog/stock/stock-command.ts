@@ -136,10 +136,7 @@ export interface Delivery {
   readonly priceCents?: number;
 }
 
-/**
- * Logs a delivery, with an idempotency key. It is not a `CorrectCommand`, whose unknown fields release 0.6.0 would skip.
- * It requires the log format version `logVersionWithDeliveries`.
- */
+/** Logs a delivery, with an idempotency key. It requires the log format version `logVersionWithDeliveries`. */
 export interface DeliverCommand {
   readonly kind: 'deliver';
   readonly delivery: Delivery;

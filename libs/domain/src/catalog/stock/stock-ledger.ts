@@ -48,10 +48,10 @@ import { isStockSnapshot, type StockSnapshot } from './stock-snapshot.js';
  * An order takes stock in one of two ways, which both end in `sellOne`:
  *
  * - The order leader opens a sales session, which the log calls a `till`, and sends numbered `sales` in it.
- * - The first release sent a `debit` for an order that it had already logged. `legacy` executes each debit once.
+ * - Release 0.1.0 sent a `debit` for an order that it had already logged. `legacy` executes each debit once.
  */
 export class StockLedger {
-  /** Applies the entries with which the first release deducted stock. */
+  /** Applies the entries with which release 0.1.0 deducted stock. */
   readonly legacy: DebitMemory = new DebitMemory((order, digestId) => this.sellOne(order, digestId));
   /** A `Map` preserves the order of the stock file, which is the order in which the catalog lists products. */
   private readonly products = new Map<string, ProductFigures>();

@@ -23,7 +23,7 @@ export interface StockSnapshot {
   readonly longestLeaseMs?: number;
   /** The sales session. Absent until the first one is opened. */
   readonly till?: SessionContents;
-  /** The costs of the sales that may not be in the order log yet. Earlier releases ignore this field. */
+  /** The costs of the sales that may not be in the order log yet. Absent in snapshots from before release 0.2.0. */
   readonly openCosts?: OpenCosts;
   /** The stock counters of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];

@@ -40,7 +40,7 @@ describe('an order with a shopper’s note (an optional field that earlier relea
   it.each([
     ['order-2 is of an earlier release', () => (two.knownVersion = 2)],
     ['order-2 does not respond', () => group.crash(two)],
-    ['the catalog is of an earlier release', () => (catalog.knownVersion = 2)],
+    ['catalog-2 is of an earlier release', () => (catalog.knownVersion = 2)],
   ])('is rejected while %s, and its idempotency key remains unused', async (why, arrange) => {
     arrange();
     await group.elect(one);

@@ -3,7 +3,7 @@ import type { CatalogClient } from '@toystore/contracts';
 import type { LogVersion } from '../../upgrade/log-version.js';
 
 /**
- * Admits orders that have a field that earlier releases do not support.
+ * Admits orders that have a field that needs a higher log version.
  *
  * An order is written to the catalog's log and then to the order log, so both logs must first be upgraded to a format
  * version that has the field. The catalog's log is upgraded first, so it is sufficient to check the order log's

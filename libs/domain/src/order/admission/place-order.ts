@@ -175,8 +175,8 @@ export class PlaceOrder {
   }
 
   /**
-   * Waits for the outcome of an intent: an order that an earlier release logged before its sale, and that has no
-   * outcome yet.
+   * Waits for the outcome of an intent: an order that release 0.1.0 logged before its sale, and that has no outcome
+   * yet.
    */
   private async awaitIntent(order: LimitedOrder, deadline: number): Promise<PlaceOrderResult> {
     const settlement = await this.ports.waiters.wait({ ...order, deadline });

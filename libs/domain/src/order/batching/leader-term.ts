@@ -31,9 +31,9 @@ export interface CatalogCall {
 }
 
 /** An error response that the catalog's client returns as a result, and that counts as a failed call. */
-export class ErrorResponse extends Error {
+class ErrorResponse extends Error {
   constructor(
-    readonly status: number | undefined,
+    readonly status: number,
     message: string,
   ) {
     super(message);
@@ -81,16 +81,6 @@ export class LeaderTerm {
     if (result.kind === 'unavailable') throw new ErrorResponse(503, `The catalog is unavailable: ${result.detail}`);
     this.ports.onFenced(result.term);
     return false;
-  }
-
-  /** @deprecated Use `tryCall`. */
-  call<T>(send: (call: CatalogCall) => Promise<T | false>, deadlineMs: number): Promise<T | false> {
-    return this.tryCall(send, deadlineMs);
-  }
-
-  /** @deprecated Use `failAttempt`. */
-  rejected(result: Parameters<LeaderTerm['failAttempt']>[0]): false {
-    return this.failAttempt(result);
   }
 
   /**

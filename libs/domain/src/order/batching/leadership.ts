@@ -111,16 +111,6 @@ export class Leadership {
     waiters.shortenDeadlines(performance.now() + successionMs);
   }
 
-  /** @deprecated Use `beginTerm`. */
-  take(fence: Fence): void {
-    this.beginTerm(fence);
-  }
-
-  /** @deprecated Use `endTerm`. */
-  leave(): Promise<void> {
-    return this.endTerm();
-  }
-
   /** Ends the term's work immediately, and abandons the calls that are in flight. */
   abort(): void {
     this.current?.over.abort();

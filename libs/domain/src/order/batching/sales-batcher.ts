@@ -10,9 +10,8 @@ import {
 } from '@toystore/contracts';
 import { isPlaceholder, standsFor } from '../../price-refusal/price-refusal.js';
 import { BatchSpans } from '../../tracing/batch-spans.js';
-import { describeTooOld } from '../../upgrade/old-member-check.js';
 import type { SalesCommand } from '../ledger/order-command.js';
-import { type CatalogCall, ErrorResponse, type LeaderTerm } from './leader-term.js';
+import type { CatalogCall, LeaderTerm } from './leader-term.js';
 import { Condition } from './condition.js';
 import { type LimitedOrder, type PendingOrder, PendingOrders } from './pending-orders.js';
 import { SalesHold } from './sales-hold.js';
@@ -190,8 +189,6 @@ export class SalesBatcher {
         this.version = reply.version;
         await this.begin(reply.till);
         return true;
-      case 'no_tills':
-        throw new ErrorResponse(reply.status, describeTooOld('a catalog'));
       case 'stale_term':
       case 'unavailable':
         return this.term.failAttempt(reply);
@@ -203,8 +200,7 @@ export class SalesBatcher {
   /** Starts selling in a new session, after adopting its `open` sales: those that the order log may lack. */
   private async begin({ till, first, open }: SessionView): Promise<void> {
     const { ledger } = this.term.ports;
-    // The log's first `sales` entry is empty, and records the first sale number. A replica whose release is too old for
-    // `sales` entries stops applying the log here.
+    // The log's first `sales` entry is empty, and records the first sale number.
     if (ledger.salesThrough === undefined)
       await this.term.commit({ kind: 'sales', first, sales: [] }, 'The first sales', { needs: logVersionMin });
     if (this.term.isOver) return;
@@ -322,7 +318,7 @@ export class SalesBatcher {
     this.isRecording = true;
     while (this.pending.soldCount > 0 && !this.term.isOver) {
       const { first, items } = this.pending.unrecorded(this.term.ports.options.batchMax);
-      // The optional fields are optional only in the entries of earlier releases.
+      // A new entry has every field. Only stored entries may lack the optional ones.
       const command: SalesCommand & Record<keyof SalesCommand, unknown> = {
         kind: 'sales',
         first,

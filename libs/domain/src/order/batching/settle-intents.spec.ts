@@ -1,9 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { Logger } from '@nestjs/common';
-import { logVersionMax } from '@toystore/contracts';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
+import { shop, until } from '../testing/shopper.js';
 
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
@@ -30,7 +28,7 @@ function watchDebits(...fates: 'break'[]) {
   return calls;
 }
 
-describe('orders that an earlier release has logged but not yet debited from the stock', () => {
+describe('orders that release 0.1.0 has logged but not yet debited from the stock', () => {
   it('are completed when the catalog is reachable again, and their clients receive the order numbers', async () => {
     group.leaveIntent(orderOf('old'));
     catalog.isDown = true;
@@ -79,41 +77,4 @@ describe('orders that an earlier release has logged but not yet debited from the
     expect(await shop(group, orderOf('new'))).toMatchObject({ kind: 'placed' });
     expect(one.machine.ledger.legacy.openIntents()).toMatchObject([{ key: 'strange' }]);
   });
-});
-
-describe('an order leader whose catalog runs a release that is too old for the current sales protocol', () => {
-  it('logs a warning, and rejects orders without writing any entry until the catalog is upgraded', async () => {
-    const warn = jest.spyOn(Logger.prototype, 'warn');
-    catalog.knownVersion = 0;
-    await group.elect(one);
-
-    const result = await one.place(orderOf('a'));
-
-    expect(result).toMatchObject({ kind: 'unavailable' });
-    expect(warn).toHaveBeenCalledWith(
-      expect.stringMatching(/a catalog is too old.*previous release \(0\.10\.0\).*or are stopped first/),
-    );
-    expect(group.entries).toEqual([]);
-    catalog.knownVersion = 5;
-    await untilSessionIsOpen(one);
-    expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
-  });
-});
-
-describe('the readiness check of an order replica', () => {
-  it.each([0, 2, 3])(
-    'fails while another running replica is too old, so that a rolling upgrade stops early (that replica supports log format %d)',
-    async (version) => {
-      await group.elect(one);
-      await shop(group, orderOf('a'));
-      two.knownVersion = version;
-
-      await one.logVersion.upgradeBlockerFor(logVersionMax);
-      expect(one.logVersion.readiness).toEqual({ ready: false, reason: expect.stringMatching('order-2 is too old') });
-
-      group.crash(two);
-      await one.logVersion.upgradeBlockerFor(logVersionMax);
-      expect(one.logVersion.readiness).toEqual({ ready: true });
-    },
-  );
 });

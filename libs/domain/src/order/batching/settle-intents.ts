@@ -2,10 +2,10 @@ import type { IntentOutcome, OutcomesCommand } from '../ledger/legacy/intent-com
 import type { CatalogCall, LeaderTerm } from './leader-term.js';
 
 /**
- * Settles the intents that an earlier release left open in the log. The current release writes no intents.
+ * Settles the intents that are still open in a log of release 0.1.0. No new intents are written.
  *
- * Earlier releases logged an order as an intent before they called the catalog. The catalog debits the stock only once
- * per intent id, so this function can safely send each debit, possibly for the second time, and commit the result. It
+ * That release logged an order as an intent before it called the catalog. The catalog debits the stock only once per
+ * intent id, so this function can safely send each debit, possibly for the second time, and commit the result. It
  * resolves when no intent is open or the term is over.
  */
 export async function settleIntents(term: LeaderTerm): Promise<void> {

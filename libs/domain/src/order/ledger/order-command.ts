@@ -22,14 +22,14 @@ export interface SalesCommand {
   readonly version?: string | undefined;
   /**
    * The time on the leader's wall clock, in ms since the Unix epoch. Log time is not a date, because it skips downtime.
-   * Earlier releases omit and ignore this field, so it needs no new log format.
+   * Entries from before release 0.9.0 lack this field.
    */
   readonly recordedAt?: number;
 }
 
 export interface RecordedSale extends KeyedOrder {
   readonly outcome: DebitOutcome;
-  /** Price × quantity at the time of sale. Earlier releases ignore this field, so it needs no new log format. */
+  /** Price × quantity at the time of sale. Entries from before release 0.2.0 lack this field. */
   readonly costCents?: number;
 }
 
@@ -61,7 +61,7 @@ export interface SettlementFacts {
 
 export type KeyLookup =
   | { readonly kind: 'unknown' }
-  /** An earlier release has logged the order as an intent, which has no outcome yet. */
+  /** Release 0.1.0 has logged the order as an intent, which has no outcome yet. */
   | { readonly kind: 'open'; readonly intent: number }
   | { readonly kind: 'finished'; readonly settlement: Verdict }
   | { readonly kind: 'conflict' };

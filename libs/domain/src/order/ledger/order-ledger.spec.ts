@@ -259,21 +259,22 @@ describe('OrderLedger applying a batch of sales', () => {
     expect(longer.settled.map(({ key }) => key)).toEqual(['c']);
   });
 
-  it('moves from snapshot format 1 to format 3, so that a restored ledger knows which sales were already applied', () => {
+  it('stores in its snapshot which sales were already applied, and whether there was any `sales` entry', () => {
     const { ledger, apply, intent, outcome } = ledgerWithLog();
+    const copy = new OrderLedger();
+    const restoreCopy = () => {
+      copy.restore(JSON.parse(JSON.stringify(ledger.snapshot())));
+      return [copy.hash, copy.salesThrough];
+    };
     intent('old');
     outcome(1);
-    const before = { version: (ledger.snapshot() as { version: number }).version, hash: ledger.hash };
+    const { hash } = ledger;
+
+    expect(restoreCopy()).toEqual([hash, undefined]);
     apply({ kind: 'sales', first: 1, sales: [] });
-    const hashWithSession = ledger.hash;
+    expect(restoreCopy()).toEqual([hash, 0]);
     apply({ kind: 'sales', first: 1, sales: [sale('a')] });
-
-    const copy = new OrderLedger();
-    copy.restore(JSON.parse(JSON.stringify(ledger.snapshot())));
-
-    expect([before.version, hashWithSession]).toEqual([1, before.hash]);
-    expect(ledger.snapshot()).toMatchObject({ version: 3 });
-    expect([copy.hash, copy.salesThrough]).toEqual([ledger.hash, 1]);
+    expect(restoreCopy()).toEqual([ledger.hash, 1]);
   });
 });
 
@@ -336,13 +337,6 @@ describe('OrderLedger snapshots', () => {
 
     expect(other.ledger.hash).toBe(ledger.hash);
     expect(other.ledger.soldByProduct()).toEqual([{ name: 'fox', quantity: 2 }]);
-  });
-
-  it('are rejected when their contents do not match their hash', () => {
-    const { ledger } = busyLedger();
-    const snapshot = { ...(ledger.snapshot() as object), orders: [0, 5] };
-
-    expect(() => new OrderLedger().restore(snapshot)).toThrow(/hashes to/);
   });
 
   it('are rejected when their format version is unknown', () => {

@@ -42,7 +42,7 @@ const keysExpiredPerSaleMax = 2;
  * log, so replicas that have applied the same entries are equal.
  */
 export class OrderLedger {
-  /** Opens the entries and snapshots of the first release. */
+  /** Opens the entries and snapshots of release 0.1.0. */
   readonly legacy: LegacyOrders;
   private readonly orders = new PlacedOrders();
   private readonly keys: KeyMemory;
@@ -150,7 +150,7 @@ export class OrderLedger {
     return this.soldDigestValue;
   }
 
-  /** A hash of the applied state, except the computed fields of orders, which earlier releases may lack. */
+  /** A hash of the applied state, except the computed fields of orders, which a stored snapshot may lack. */
   get hash(): string {
     return this.stateHash.hex;
   }
@@ -162,7 +162,6 @@ export class OrderLedger {
   snapshot(parts?: SnapshotParts): unknown {
     const { lastSale: salesThrough, orders, keys } = this;
     const common = this.commonContents();
-    if (salesThrough === undefined) return this.legacy.snapshotInFirstFormat(common);
     return encodeSnapshot({ ...common, salesThrough, orders: orders.contents(), keys: keys.contents() }, parts);
   }
 

@@ -11,7 +11,8 @@ export interface LedgerContents<Block> {
   readonly lastIndex: number;
   readonly soldDigest: string;
   readonly hash: string;
-  readonly salesThrough: number;
+  /** Undefined until a `sales` entry is applied. */
+  readonly salesThrough: number | undefined;
   readonly orders: PlacedContents<Block>;
   readonly keys: KeyContents<Block>;
   readonly open: readonly OpenIntent[];

@@ -24,11 +24,13 @@ export interface PlacedContents<Block> {
   /** The blocks that store the orders' optional fields. Absent while no order has such a field. */
   readonly optional?: readonly Block[] | undefined;
   /**
-   * The unit prices, from which costs are computed. Absent while no order has a cost. Earlier releases ignore this
-   * field, and drop it with their next snapshot.
+   * The unit prices, from which costs are computed. Absent while no order has a cost, as in snapshots from before
+   * release 0.2.0.
    */
   readonly prices?: StoredPrices;
-  /** The blocks that store the orders' times. Absent while no order has one. Earlier releases drop this field too. */
+  /**
+   * The blocks that store the orders' times. Absent while no order has one, as in snapshots from before release 0.9.0.
+   */
   readonly times?: readonly Block[] | undefined;
 }
 

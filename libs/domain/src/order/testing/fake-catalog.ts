@@ -11,7 +11,7 @@ import {
   type SaleOutcome,
   type SalesBatch,
 } from '@toystore/contracts';
-import { type MemoryAnswer, MemoryTransport } from '@toystore/contracts/testing';
+import { type PeerAnswer, MemoryTransport } from '@toystore/contracts/testing';
 import { SalesSessions } from '../../catalog/stock/sales-sessions.js';
 import { placeholderFor } from '../../price-refusal/price-refusal.js';
 
@@ -26,7 +26,11 @@ export type CatalogFault = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailab
 
 type Batch = DebitBatch | SalesBatch | { readonly term: number };
 
-const noSuchRoute: MemoryAnswer = { kind: 'answer', status: 404, json: { type: 'urn:toystore:problem:not-found' } };
+const versionUnsupported: PeerAnswer = {
+  kind: 'answer',
+  status: 501,
+  json: { type: 'urn:toystore:problem:not-implemented', detail: 'catalog-2 is of an earlier release' },
+};
 
 /**
  * A fake of the catalog service. Like the real one, it sells each order at most once, rejects calls from earlier terms,
@@ -39,14 +43,13 @@ export class FakeCatalog {
       case '/debits':
         return this.serve(JSON.parse(String(call.body)) as DebitBatch, (batch) => this.debit(batch));
       case '/tills':
-        if (this.knownVersion < logVersionMin) return noSuchRoute;
         return this.serve(JSON.parse(String(call.body)) as { term: number }, () => this.openSession());
       case '/sales':
         return this.serve(JSON.parse(String(call.body)) as SalesBatch, (batch) =>
           this.sell(batch, call.headers[headerNames.maxPrices] as string | undefined),
         );
       case '/log-version':
-        if (this.knownVersion <= logVersionMin) return noSuchRoute;
+        if (this.knownVersion <= logVersionMin) return versionUnsupported;
         this.logVersion = (JSON.parse(String(call.body)) as { version: number }).version;
         return { kind: 'answer', status: 204, json: {} };
       default:
@@ -55,14 +58,14 @@ export class FakeCatalog {
   }, 'catalog');
 
   isDown = false;
-  /** The highest log version that this catalog supports. Lower it to simulate an earlier release. */
+  /** The highest log version that this catalog's group supports. */
   knownVersion = logVersionMax;
   logVersion = logVersionMin;
   /** Called before and after each stock-related call to this fake takes effect. It returns the fault to inject. */
   at: (point: CatalogPoint, batch: Batch) => CatalogFault | Promise<CatalogFault> = () => 'go on';
 
   readonly stock = new Map<string, number>();
-  /** Unit prices in cents. The sale of a product that is not listed reports no cost, as in earlier releases. */
+  /** Unit prices in cents. The sale of a product that is not listed reports no cost. */
   readonly prices = new Map<string, number>();
   /** How often each order was sold, by intent id or negated sale number. A count above 1 is a bug. */
   readonly executions = new Map<number, number>();
@@ -98,7 +101,7 @@ export class FakeCatalog {
     return this.term;
   }
 
-  private async serve<B extends Batch>(batch: B, execute: (batch: B) => MemoryAnswer): Promise<MemoryAnswer> {
+  private async serve<B extends Batch>(batch: B, execute: (batch: B) => PeerAnswer): Promise<PeerAnswer> {
     const arrival = responseOf(await this.at('debit.arrived', batch));
     if (arrival !== undefined) return arrival;
     if (batch.term < this.term) {
@@ -109,12 +112,12 @@ export class FakeCatalog {
     return responseOf(await this.at('debit.recorded', batch)) ?? response;
   }
 
-  private openSession(): MemoryAnswer {
+  private openSession(): PeerAnswer {
     this.opened += 1;
     return { kind: 'answer', status: 200, json: this.sessions.open(this.opened) };
   }
 
-  private sell({ till, first, recordedThrough, orders }: SalesBatch, limits: string | undefined): MemoryAnswer {
+  private sell({ till, first, recordedThrough, orders }: SalesBatch, limits: string | undefined): PeerAnswer {
     const maxPrices = parseMaxPrices(limits, orders.length);
     if (!this.sessions.takes({ till, first }))
       return { kind: 'answer', status: 409, json: { type: 'urn:toystore:problem:conflict' } };
@@ -138,7 +141,7 @@ export class FakeCatalog {
     return { kind: 'answer', status: 200, json: { results } };
   }
 
-  private debit(batch: DebitBatch): MemoryAnswer {
+  private debit(batch: DebitBatch): PeerAnswer {
     this.settledThrough = Math.max(this.settledThrough, batch.settledThrough);
     for (const intent of this.recorded.keys()) if (intent <= this.settledThrough) this.recorded.delete(intent);
     const results = batch.debits.map((debit) => this.executeOnce(debit));
@@ -170,7 +173,7 @@ export class FakeCatalog {
   }
 }
 
-function responseOf(fate: CatalogFault): MemoryAnswer | undefined {
+function responseOf(fate: CatalogFault): PeerAnswer | undefined {
   if (typeof fate === 'number') return { kind: 'answer', status: fate, json: { detail: 'the reason of the catalog' } };
   switch (fate) {
     case 'go on':

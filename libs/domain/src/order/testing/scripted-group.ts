@@ -70,7 +70,7 @@ export class ScriptedGroup {
     return replica;
   }
 
-  /** Commits an `intent` entry: an order whose stock is not debited yet, as only earlier releases log it. */
+  /** Commits an `intent` entry: an order whose stock is not debited yet, as in a log of release 0.1.0. */
   leaveIntent(order: OrderRequest): void {
     const command = { kind: 'intent', ...keyedOrderOf({ ...order, fingerprint: fingerprintOf(order) }) } as const;
     this.entries.push({ index: this.entries.length + 1, term: this.term, time: this.time, command });
@@ -149,7 +149,7 @@ export class ScriptedReplica {
   readonly service: OrderReplicaParts;
   readonly logVersion: LogVersion;
   isAlive = true;
-  /** The newest command version that this replica claims to support. Lower it to simulate an earlier release. */
+  /** The newest command version that this replica claims to support. */
   knownVersion = logVersionMax;
   private readonly results = new Map<number, OrderCommandResult>();
   private applied = 0;

@@ -1,6 +1,6 @@
 import {
   type Endpoint,
-  type HttpAnswer,
+  type HttpResponse,
   type HttpCall,
   type HttpCaller,
   type Scheduler,
@@ -56,10 +56,10 @@ export class PooledNetwork {
   callerTo(from: string, to: string, endpointOf: () => Endpoint | undefined): HttpCaller {
     return {
       call: (call: HttpCall) =>
-        new Promise<HttpAnswer>((resolve, reject) => {
+        new Promise<HttpResponse>((resolve, reject) => {
           const what = kindOf(call);
           this.scheduler.after(call.timeoutMs, () => reject(new Error(`${call.method} ${call.path} timed out`)));
-          const onResponse = (response: HttpAnswer): void =>
+          const onResponse = (response: HttpResponse): void =>
             this.send({
               from: to,
               to: from,

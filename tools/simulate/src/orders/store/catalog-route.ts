@@ -1,4 +1,4 @@
-import type { HttpAnswer, HttpCall } from '@quorumkit/cache/internal/testing';
+import type { HttpResponse, HttpCall } from '@quorumkit/cache/internal/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
 import type { TransportAnswer, TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from '@toystore/cluster';
@@ -71,7 +71,7 @@ export class CatalogRoute {
   }
 
   /** Sends a cache's lease request to the last known catalog leader, even if it has since been deposed. */
-  callLeading(call: HttpCall): Promise<HttpAnswer> {
+  callLeading(call: HttpCall): Promise<HttpResponse> {
     const { store, from, leading } = this;
     const catalog = store.catalogNamed(leading);
     return sendCall(store.network, {

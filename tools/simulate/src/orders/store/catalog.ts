@@ -2,7 +2,7 @@ import { PublisherNotOpenError, PublisherOverloadedError } from '@quorumkit/cach
 import {
   type Endpoint,
   createPublisherInMemory,
-  type HttpAnswer,
+  type HttpResponse,
   type HttpCall,
   type HttpCaller,
 } from '@quorumkit/cache/internal/testing';
@@ -211,7 +211,7 @@ export class Catalog extends GroupMember<Run> {
   /** Handles `POST /log-version`, which raises the version of the entry format in the catalog's log. */
   async raiseLogVersion(version: number): Promise<LogVersionResult | Misdirected> {
     const { run, store, process } = this;
-    if (store.isEarlier(process)) return { kind: 'refused', detail: 'no such route' };
+    if (store.isEarlier(process)) return { kind: 'refused', detail: 'the catalog is of an earlier release' };
     if (run === undefined || !run.leadership.isServing) return this.notOpen;
     const blocker = await run.logVersion.upgradeBlockerFor(version);
     if (blocker !== undefined) return { kind: 'refused', detail: blocker };
@@ -292,9 +292,9 @@ export class Catalog extends GroupMember<Run> {
   }
 
   /** Handles `POST /subscribers` and the heartbeats, with which the frontends' caches obtain and renew leases. */
-  subscribers(call: HttpCall): HttpAnswer | Promise<HttpAnswer> {
+  subscribers(call: HttpCall): HttpResponse | Promise<HttpResponse> {
     const nothing = { headers: {}, body: Buffer.from('{}') };
-    const response = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };
+    const response = (): HttpResponse => this.run?.subscribers(call) ?? { status: 503, ...nothing };
     if (!this.store.hasStandBys) return response();
     return this.isConfirmed().then((isLeader) => (isLeader ? response() : { status: 421, ...nothing }));
   }

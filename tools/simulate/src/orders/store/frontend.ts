@@ -2,7 +2,7 @@ import { type CoherentCache, type LeaseRenewer, type Load } from '@quorumkit/cac
 import {
   type Endpoint,
   createSubscriberInMemory,
-  type HttpAnswer,
+  type HttpResponse,
   type HttpCall,
 } from '@quorumkit/cache/internal/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
@@ -57,7 +57,7 @@ export class Frontend implements Service {
     const { store, process, name } = this;
     const catalog = new CatalogRoute(store, process, this.store.timing.toCatalogOfFrontends);
     const owner = {
-      call: (call: HttpCall): Promise<HttpAnswer> => catalog.callLeading(call),
+      call: (call: HttpCall): Promise<HttpResponse> => catalog.callLeading(call),
       close: () => Promise.resolve(),
     };
     const { cache, lease, endpoint } = createSubscriberInMemory(
@@ -102,7 +102,7 @@ export class Frontend implements Service {
   }
 
   /** Handles a cache invalidation (a DELETE request) from the catalog. */
-  invalidated(call: HttpCall): HttpAnswer {
+  invalidated(call: HttpCall): HttpResponse {
     const { run, store, name } = this;
     store.points.reach('DELETE arrived', name);
     return run?.invalidations(call) ?? { status: 503, headers: {}, body: Buffer.from('{}') };

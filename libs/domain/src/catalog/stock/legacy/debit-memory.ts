@@ -10,9 +10,9 @@ export interface DebitRecord extends StockDebit {
 type DebitDecision = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
 
 /**
- * Executes the debits of the first release, which logged an order as an intent and then deducted its stock. A debit is
- * executed once per id (`intent`), even if it is repeated, delayed or sent by two leaders. Every repetition receives the
- * recorded outcome.
+ * Executes the debits for logs of release 0.1.0, which logged an order as an intent and then deducted its stock. A
+ * debit is executed once per id (`intent`), even if it is repeated, delayed or sent by two leaders. Every repetition
+ * receives the recorded outcome.
  *
  * A watermark limits the number of records. An order leader that sends watermark W has logged the outcome of every
  * debit with an id up to W, so those records are no longer needed. Ids at or below W are rejected from then on, so

@@ -5,7 +5,7 @@ import type { PlacedOrder } from '../placed-orders.js';
 import type { FinishedKey, RejectionReason, Settlement } from '../settlement.js';
 
 /** The order ledger's state as plain objects, instead of the packed form in which the ledger stores it. */
-export interface PlainContents extends CommonContents {
+interface PlainContents extends CommonContents {
   readonly orders: readonly PlacedOrder[];
   readonly finished: readonly FinishedKey[];
   /** The catalog's sequence number of the last sale in the order log. Undefined until a `sales` entry is applied. */
@@ -13,12 +13,11 @@ export interface PlainContents extends CommonContents {
 }
 
 /**
- * The snapshot format of releases that predate the `sales` log entry (`SalesCommand`). It stores every order and
- * idempotency key in flat rows. The ledger writes this format until it applies the first `sales` entry, because until
- * then another member may still run an older release.
+ * Versions 1 and 2 of the snapshot, which store every order and idempotency key in flat rows. Releases up to 0.10.0
+ * wrote version 1 until the log had its first `sales` entry.
  */
 export interface FirstFormat extends CommonContents {
-  /** Version 2 adds the last sale's number (`salesThrough`). This release reads version 2 but does not write it. */
+  /** Version 2 adds the last sale's number (`salesThrough`). */
   readonly version: 1 | 2;
   readonly names: readonly string[];
   /** Two numbers per order, starting with order 0: the product's index in `names`, and the quantity. */
@@ -38,35 +37,6 @@ type StoredKey = readonly [
 export function isFirstFormat(snapshot: unknown): snapshot is FirstFormat {
   const { version } = snapshot as { readonly version?: unknown };
   return version === 1 || version === 2;
-}
-
-export function encodeFirstFormat(contents: Omit<PlainContents, 'salesThrough'>): FirstFormat {
-  const positions = new Map<string, number>();
-  const orders: number[] = [];
-  for (const { name, quantity } of contents.orders) {
-    const position = positions.get(name) ?? positions.size;
-    positions.set(name, position);
-    orders.push(position, quantity);
-  }
-  const stored = {
-    version: 1 as const,
-    lastIndex: contents.lastIndex,
-    soldDigest: contents.soldDigest,
-    hash: contents.hash,
-    names: [...positions.keys()],
-    orders,
-    open: contents.open,
-    finished: contents.finished.map(({ key, fingerprint, settlement, finishedAt }): StoredKey => [
-      key,
-      fingerprint,
-      settlement.kind === 'placed' ? settlement.number : settlement.reason,
-      finishedAt,
-      ...(settlement.kind === 'placed' && settlement.version !== undefined
-        ? ([settlement.version] as const)
-        : ([] as const)),
-    ]),
-  };
-  return stored satisfies WithEveryField<Omit<FirstFormat, 'salesThrough'>, typeof stored>;
 }
 
 export function decodeFirstFormat(snapshot: FirstFormat): PlainContents {

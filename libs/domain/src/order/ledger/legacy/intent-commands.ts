@@ -2,8 +2,8 @@ import type { KeyedOrder } from '@toystore/contracts';
 import type { DebitOutcome, Verdict } from '../settlement.js';
 
 /**
- * An order that was logged before the catalog was asked to deduct its stock. Only earlier releases write this command.
- * The index of its log entry (the intent id) identifies the deduction at the catalog.
+ * An order that was logged before the catalog was asked to deduct its stock. Only logs of release 0.1.0 contain this
+ * command. The index of its log entry (the intent id) identifies the deduction at the catalog.
  */
 export interface IntentCommand extends KeyedOrder {
   readonly kind: 'intent';
@@ -15,7 +15,7 @@ export interface OutcomesCommand {
   readonly outcomes: readonly IntentOutcome[];
   /**
    * The version of the catalog's data after these outcomes, as `<epoch>;<sequence>`: the term in which the catalog
-   * began to serve, and an index in its log. It is absent in entries from earlier releases.
+   * began to serve, and an index in its log. A stored entry may lack it.
    */
   readonly version?: string | undefined;
 }

@@ -1,11 +1,9 @@
 import { keyedOrderOf, unreachable } from '@toystore/contracts';
 import type { KeyMemory } from '../key-memory.js';
 import type { Applied, KeyLookup, RecordedSale, SettledOrder, SettlementFacts } from '../order-command.js';
-import type { CommonContents } from '../order-snapshot.js';
 import type { PlacedOrder, PlacedOrders } from '../placed-orders.js';
 import type { FinishedKey } from '../settlement.js';
 import type { StateHash } from '../state-hash.js';
-import { encodeFirstFormat, type FirstFormat } from './first-snapshot-format.js';
 import type { IntentCommand, IntentOutcome, IntentResult, OutcomesCommand } from './intent-commands.js';
 import { factOfIntent, type OpenIntent, OpenIntents } from './open-intents.js';
 
@@ -26,8 +24,8 @@ interface LedgerAccess {
 }
 
 /**
- * Applies the entries of the first release, and reads and writes its snapshots. That release logged an order as an
- * intent, then had the catalog debit the stock, and then logged the outcome.
+ * Applies the entries of release 0.1.0, and restores its snapshots. That release logged an order as an intent, then had
+ * the catalog debit the stock, and then logged the outcome.
  *
  * An intent is settled once: the first outcome that is applied for it counts, and later ones change nothing. The
  * catalog also executes each intent id only once, so it is harmless if two leaders settle the same intent.
@@ -75,11 +73,6 @@ export class LegacyOrders {
   restoreIntents(open: readonly OpenIntent[]): void {
     this.intents.clear();
     for (const intent of open) this.intents.open(intent);
-  }
-
-  snapshotInFirstFormat(common: CommonContents): FirstFormat {
-    const { orders, keys } = this.ledger;
-    return encodeFirstFormat({ ...common, orders: orders.slice(0, orders.count), finished: [...keys.values()] });
   }
 
   /** Replaces the ledger's orders and keys with those of a snapshot in the first format. */

@@ -1,7 +1,7 @@
 import type { KeyedOrder } from '@toystore/contracts';
 import { invariant } from '../invariant.js';
 
-/** An order that has no outcome yet. Earlier releases logged such an entry (an intent) before debiting stock. */
+/** An order that has no outcome yet. Release 0.1.0 logged such an entry (an intent) before debiting stock. */
 export interface OpenIntent extends KeyedOrder {
   readonly intent: number;
 }
