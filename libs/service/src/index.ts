@@ -12,7 +12,7 @@ export { streamCallerOf } from './auth/stream-caller.js';
 export type { RefusalReason } from './auth/rejection.js';
 export { UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
 export { readChallenge } from './auth/www-authenticate.js';
-export { listenerUrl, readTextFile, settingsFilesIn as envFilesIn } from '@toystore/contracts/settings';
+export { listenerUrl, readTextFile } from '@toystore/contracts/settings';
 export { type CatalogFields, catalogFields, catalogsOf, soleCatalogId } from './config/catalog-settings.js';
 export { type CommonFields, commonFields } from './config/common-fields.js';
 export { currencyField } from './config/currency-field.js';
@@ -84,10 +84,3 @@ export { requireNotRetired, RetiredStoreError, retirementFileName } from './run/
 export { runService, type RunServiceOptions, serviceAppOptions, type ServiceRun } from './run/run-service.js';
 export { balancedDelayMs, shutdownDelay } from './run/shutdown-delay.js';
 export { dispatchStreamedCall } from './streams/dispatch-streamed-call.js';
-export {
-  type ReplyHeaders,
-  serveStreamedCalls,
-  type StreamedCall,
-  StreamedReply,
-  type StreamedRoutes,
-} from './streams/streamed-calls.js';

@@ -6,6 +6,7 @@ import { holdLease } from '@quorumkit/cache/testing';
 import { PoolCaller } from '@quorumkit/cache/internal/testing';
 import { callOnStream, injectSigned, PipelineProbe } from '@toystore/cluster/testing';
 import { createJsonLogger, HmacAuthenticator, type LogLevel, ServiceAdapter } from '@toystore/service';
+import { signFor } from '@toystore/service/testing';
 import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { publicApp } from '../testing/public-app.js';
 import { InternalModule } from './internal.module.js';
@@ -42,12 +43,9 @@ afterEach(async () => {
   await shop.close();
 });
 
-function signed(
-  path: string,
-  { receiver = 'frontend-test', ...signer }: { receiver?: string; secret?: string; clockMs?: () => number } = {},
-) {
+function signed(path: string, { receiver = 'frontend-test', ...signer }: { receiver?: string; secret?: string } = {}) {
   const catalog = new HmacAuthenticator({ self: 'catalog', secret, ...signer });
-  return catalog.sign({ method: 'DELETE', path, receiver, body: Buffer.alloc(0) });
+  return signFor(internal.get(HmacAuthenticator), catalog, { method: 'DELETE', path, receiver, body: Buffer.alloc(0) });
 }
 
 /** Waits for the log line of the request for `path`, and returns the lines of all requests so far. */
@@ -102,7 +100,6 @@ describe('a cache invalidation request (DELETE) from the catalog to the frontend
     ['is signed for another frontend', () => signed(sale, { receiver: 'frontend-2' })],
     ['is signed for a different catalog version', () => signed('/cache/products/tux?epoch=1&sequence=5')],
     ['is signed with a different secret', () => signed(sale, { secret: 'x'.repeat(40) })],
-    ['was signed a minute ago', () => signed(sale, { clockMs: () => Date.now() - 60_000 })],
     ['has a wrong Cache-Capability token', () => ({ ...signed(sale), 'cache-capability': 'x' })],
   ])('is rejected with 401 when it %s', async (_what, headers) => {
     const response = await internal.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...headers() } });
@@ -121,8 +118,8 @@ describe('a cache invalidation request (DELETE) from the catalog to the frontend
     expect([statuses, cache.stats().invalidations]).toEqual([[204, 401], 1]);
   });
 
-  it('is accepted from a catalog whose clock is a day behind', async () => {
-    const auth = new HmacAuthenticator({ self: 'catalog', secret, clockMs: () => Date.now() - 24 * 60 * 60 * 1000 });
+  it('is accepted from a catalog that does not know the challenge yet', async () => {
+    const auth = new HmacAuthenticator({ self: 'catalog', secret });
     const caller = new PoolCaller({
       baseUrl: await internal.getUrl(),
       receiver: 'frontend-test',

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { TransportAnswer, TransportCall } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
+import { signFor } from '@toystore/service/testing';
 import { StreamTransport } from '../streams/stream-transport.js';
 
 export interface InjectedCall {
@@ -26,7 +27,8 @@ export function parsedResponse(response: InjectedResponse): { status: number; bo
 export async function injectSigned(app: NestFastifyApplication, call: InjectedCall): Promise<InjectedResponse> {
   const { method, url, headers, payload = '' } = call;
   const receiver = app.get<ServiceSettings>(SERVICE_SETTINGS).nodeId;
-  const signature = app.get(HmacAuthenticator).sign({ method, path: url, receiver, body: Buffer.from(payload) });
+  const auth = app.get(HmacAuthenticator);
+  const signature = signFor(auth, auth, { method, path: url, receiver, body: Buffer.from(payload) });
   return app.inject({ ...call, headers: { ...headers, ...signature } });
 }
 

@@ -9,7 +9,7 @@ export const sessionsMax = 256;
 export const newRandomId = (): string => randomBytes(12).toString('base64url');
 
 /**
- * Tracks the accepted calls with challenge-based (version 2) signatures, so that no call is accepted twice.
+ * Tracks the accepted calls, so that no call is accepted twice.
  *
  * It needs no clock. Every call is signed for the receiver's challenge, and the challenge changes whenever the record
  * of accepted calls is lost. A call from before a restart therefore has an outdated challenge, and is rejected.

@@ -13,13 +13,13 @@ export interface CallContent {
 const digestOfNoBody = hash('sha256', '', 'hex');
 
 /**
- * Returns the string to sign. Its lines are the scheme name, method, path, sender, receiver, freshness (a challenge or
- * the signing time), `session:serial`, and the body's SHA-256 in hexadecimal.
+ * Returns the string to sign. Its lines are the scheme name, method, path, sender, receiver, challenge,
+ * `session:serial`, and the body's SHA-256 in hexadecimal.
  *
  * Different calls never produce the same string, because no field can contain a line break: ids have a restricted
  * alphabet, and the HTTP parser rejects line breaks in the method and the target.
  */
 export function canonicalCall(call: CallCredentials, { method, path, body }: CallContent): string {
   const digest = body.length === 0 ? digestOfNoBody : hash('sha256', body, 'hex');
-  return `toystore-call-${call.version}\n${method}\n${path}\n${call.sender}\n${call.receiver}\n${call.freshness}\n${call.session}:${call.serial}\n${digest}`;
+  return `toystore-call-${call.version}\n${method}\n${path}\n${call.sender}\n${call.receiver}\n${call.challenge}\n${call.session}:${call.serial}\n${digest}`;
 }

@@ -1,15 +1,6 @@
 import { explainRejection } from './rejection.js';
 import { readChallenge } from './www-authenticate.js';
 
-/** How to sign the retry of a call that was rejected with 401. */
-export type RetrySigning =
-  /** Sign the retry with the challenge from the receiver's 401 response, which is now cached. */
-  | 'for_challenge'
-  /** Sign with a timestamp (version 1), because the responding process does not issue challenges. */
-  | 'by_time'
-  /** Do not retry, because the call would be rejected again. */
-  | 'none';
-
 /** The maximum number of called processes whose authentication challenges are cached. Normally there are few. */
 const receiversMax = 1024;
 const reportIntervalMs = 60_000;
@@ -31,26 +22,26 @@ export class ChallengeCache {
   }
 
   /**
-   * Processes a 401 response from `receiver`, and decides how to retry.
+   * Processes a 401 response from `receiver`, and returns whether a retry with a new signature can succeed.
    *
    * @param header - The response's `WWW-Authenticate` header.
    */
-  learn(receiver: string, header: string): RetrySigning {
+  learn(receiver: string, header: string): boolean {
     const parsed = readChallenge(header);
     if (parsed === undefined) {
-      // The 401 has no challenge. If one was cached, the receiver may have been rolled back to a release without
-      // challenges. If none was, the receiver rejected a timestamp-based signature without a reason, so report that.
-      if (!this.challenges.delete(receiver)) this.reportOnce(unexplainedRejection(this.self, receiver));
-      return 'by_time';
+      // A receiver that has issued a challenge is a process of the store. Its 401 then has a cause other than the
+      // signature, such as an outdated cache capability, which the caller handles.
+      if (!this.challenges.has(receiver)) this.reportOnce(unexplainedRejection(this.self, receiver));
+      return false;
     }
     const { reason, realm, challenge } = parsed;
-    if (reason === 'unchallenged' || reason === 'stale' || reason === 'before_start') {
+    if (reason === 'unchallenged') {
       if (this.challenges.size >= receiversMax) this.challenges.clear();
       this.challenges.set(receiver, challenge);
-      return 'for_challenge';
+      return true;
     }
     this.reportOnce(explainRejection(reason, { sender: this.self, receiver, reached: realm }));
-    return 'none';
+    return false;
   }
 
   private reportOnce(message: string): void {
@@ -63,4 +54,4 @@ export class ChallengeCache {
 }
 
 const unexplainedRejection = (self: string, receiver: string): string =>
-  `${receiver} rejected a call from ${self} without giving a reason. If this continues, check that both use the same cluster secret and that their clocks agree.`;
+  `${receiver} rejected a call from ${self} without giving a reason. If this continues, check the address of ${receiver}, and any proxy in between.`;

@@ -61,8 +61,8 @@ async function readSecret(file: string, warn: ClusterSecretSource['warn']): Prom
       `Others than its owner may use the cluster secret ${file} (mode ${(mode & 0o777).toString(8)}). Run: chmod 600 ${file}`,
     );
   }
-  // Only warn about a UTF-16 or binary file. Earlier releases also read it as UTF-8, so decoding it differently would
-  // change the secret during a rolling upgrade.
+  // Only warn about a UTF-16 or binary file. 0.10.0 also reads it as UTF-8, so decoding it differently would change
+  // the secret during a rolling upgrade.
   if (content.includes('\0')) {
     warn?.(
       `The cluster secret ${file} is UTF-16 or binary. It matches an identical file, but not the same text in CLUSTER_SECRET or in a UTF-8 file.`,

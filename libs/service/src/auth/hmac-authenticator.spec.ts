@@ -2,16 +2,16 @@ import { inspect } from 'node:util';
 
 import { describe, expect, it } from '@jest/globals';
 
+import { signFor } from '../testing/sign-for.js';
+
 import { HmacAuthenticator, type IncomingCall } from './hmac-authenticator.js';
 import { UnauthenticatedCallError } from './unauthenticated-call-error.js';
 
 const secret = 'correct horse battery staple, many times over';
 
-function pair(options: { windowMs?: number } = {}) {
-  const clock = { nowMs: 1_000_000 };
-  const clockMs = (): number => clock.nowMs;
-  const sender = new HmacAuthenticator({ self: 'frontend-1', secret, clockMs, ...options });
-  const receiver = new HmacAuthenticator({ self: 'order-2', secret, clockMs, ...options });
+function pair() {
+  const sender = new HmacAuthenticator({ self: 'frontend-1', secret });
+  const receiver = new HmacAuthenticator({ self: 'order-2', secret });
   const call = (more: Partial<{ method: string; path: string; receiver: string; body: Buffer }> = {}): IncomingCall => {
     const outgoing = {
       method: 'POST',
@@ -20,9 +20,9 @@ function pair(options: { windowMs?: number } = {}) {
       body: Buffer.from('{"a":1}'),
       ...more,
     };
-    return { ...outgoing, headers: sender.sign(outgoing) };
+    return { ...outgoing, headers: signFor(receiver, sender, outgoing) };
   };
-  return { clock, sender, receiver, call };
+  return { sender, receiver, call };
 }
 
 const reasonOf = (verify: () => unknown): string => {
@@ -96,7 +96,7 @@ describe('HmacAuthenticator', () => {
 
   it.each([
     ['sender', 1, 'order-1'],
-    ['time', 3, '1000001'],
+    ['challenge', 3, 'A'.repeat(16)],
     ['session', 4, 'A'.repeat(16)],
     ['serial', 5, '99'],
   ])('rejects a call whose %s field in the Authorization header was changed', (_label, field, value) => {
@@ -148,38 +148,9 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(signed))).toBe('accepted');
   });
 
-  it.each([
-    [5000, 'accepted'],
-    [5001, 'stale'],
-    [3_600_000, 'stale'],
-    [-5001, 'stale'],
-  ])('accepts a signature only within 5 s of its timestamp: one that is %d ms old is %s', (ageMs, expected) => {
-    const { clock, receiver, call } = pair();
-    clock.nowMs += 10_000_000;
-    const signed = call();
-    clock.nowMs += ageMs;
-
-    expect(reasonOf(() => receiver.verify(signed))).toBe(expected);
-  });
-
-  it('rejects a call that was signed before the receiver restarted, because it may have been accepted before', () => {
-    const { clock, sender, receiver, call } = pair();
-    const signed = call();
-    receiver.verify(signed);
-    clock.nowMs += 1;
-    const restarted = new HmacAuthenticator({ self: 'order-2', secret, clockMs: () => clock.nowMs });
-
-    expect(reasonOf(() => restarted.verify(signed))).toBe('before_start');
-    expect(sender).toBeDefined();
-  });
-
   it('rejects a call that was signed with another secret', () => {
-    const { call, clock } = pair();
-    const stranger = new HmacAuthenticator({
-      self: 'order-2',
-      secret: secret.toUpperCase(),
-      clockMs: () => clock.nowMs,
-    });
+    const { call } = pair();
+    const stranger = new HmacAuthenticator({ self: 'order-2', secret: secret.toUpperCase() });
 
     expect(reasonOf(() => stranger.verify(call()))).toBe('bad_signature');
   });

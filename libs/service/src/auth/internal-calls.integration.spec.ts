@@ -6,6 +6,7 @@ import { createJsonLogger } from '../log/json-logger.js';
 import { bootService, clusterSecret as secret } from '../testing/boot-service.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
 import { sendRaw } from '../testing/raw-http.js';
+import { signFor } from '../testing/sign-for.js';
 import { portOf, TinyInternalModule, tinyState } from '../testing/tiny-store.js';
 
 import { HmacAuthenticator, type HmacAuthenticatorOptions } from './hmac-authenticator.js';
@@ -36,7 +37,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     method: string,
     path: string,
     { signer = catalog, receiver = 'frontend-1', body = Buffer.alloc(0) } = {},
-  ): Record<string, string> => signer.sign({ method, path, receiver, body });
+  ): Record<string, string> => signFor(app.get(HmacAuthenticator), signer, { method, path, receiver, body });
   const signedWith = (options: Partial<HmacAuthenticatorOptions>): Record<string, string> =>
     signed('DELETE', deletion, { signer: new HmacAuthenticator({ self: 'catalog', secret, ...options }) });
 
@@ -119,8 +120,16 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     ['with a short MAC', () => ({ authorization: `${signed('DELETE', deletion)['authorization']}`.slice(0, -20) })],
     ['with an empty Authorization header', () => ({ authorization: '' })],
     ['with a different secret', () => signedWith({ secret: 'x'.repeat(40) })],
-    ['with a timestamp a minute in the past', () => signedWith({ clockMs: () => Date.now() - 60_000 })],
-    ['with a timestamp a minute in the future', () => signedWith({ clockMs: () => Date.now() + 60_000 })],
+    [
+      'for no challenge',
+      () =>
+        new HmacAuthenticator({ self: 'catalog', secret }).sign({
+          method: 'DELETE',
+          path: deletion,
+          receiver: 'frontend-1',
+          body: Buffer.alloc(0),
+        }),
+    ],
   ])('rejects a call that is signed %s', async (_label, headers) => {
     const response = await sendRaw(port, 'DELETE', deletion, { headers: headers() });
 
@@ -137,9 +146,8 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     expect(response?.headers['www-authenticate']).toBe('Toystore-2');
   });
 
-  it('executes the calls of a client whose clock is a day ahead', async () => {
-    const clockMs = (): number => Date.now() + 24 * 60 * 60 * 1000;
-    const auth = new HmacAuthenticator({ self: 'catalog', secret, clockMs });
+  it('executes the calls of a client that does not know the challenge yet', async () => {
+    const auth = new HmacAuthenticator({ self: 'catalog', secret });
     const transport = new UndiciTransport({
       baseUrl: `http://127.0.0.1:${port}`,
       receiver: 'frontend-1',
@@ -223,7 +231,12 @@ describe('an app that requires HMAC signatures, with a library that registers it
     tinyState.bytes = 0;
     const path = '/raft/orders/messages';
     const post = async (sent: Buffer): Promise<number> => {
-      const headers = caller.sign({ method: 'POST', path, receiver: 'order-2', body: Buffer.from([1, 2, 3]) });
+      const headers = signFor(app.get(HmacAuthenticator), caller, {
+        method: 'POST',
+        path,
+        receiver: 'order-2',
+        body: Buffer.from([1, 2, 3]),
+      });
       const response = await fetch(`http://127.0.0.1:${portOf(app)}${path}`, {
         method: 'POST',
         headers: { ...headers, 'content-type': 'application/octet-stream' },

@@ -1,12 +1,4 @@
-export type RefusalReason =
-  | 'unsigned'
-  | 'malformed'
-  | 'wrong_receiver'
-  | 'unchallenged'
-  | 'stale'
-  | 'before_start'
-  | 'bad_signature'
-  | 'replayed';
+export type RefusalReason = 'unsigned' | 'malformed' | 'wrong_receiver' | 'unchallenged' | 'bad_signature' | 'replayed';
 
 export interface RejectedCall {
   readonly sender: string;
@@ -21,8 +13,6 @@ const brief: Readonly<Record<RefusalReason, string>> = {
   malformed: 'its signature has an unknown form',
   wrong_receiver: 'it was signed for another receiver',
   unchallenged: 'it was not signed for the current challenge',
-  stale: 'it was signed too long ago, or by a clock that is ahead',
-  before_start: 'it was signed before this process started',
   bad_signature: 'its signature does not match',
   replayed: 'it was received before',
 };
@@ -35,8 +25,6 @@ export function explainRejection(reason: RefusalReason, call?: RejectedCall): st
     return `${call.reached} does not accept the signature of ${call.sender}: they have different secrets. Start both with the same CLUSTER_SECRET, or with the same CLUSTER_SECRET_FILE.`;
   if (call !== undefined && reason === 'wrong_receiver')
     return `A call of ${call.sender} for ${call.receiver} reached ${call.reached}: the address that ${call.sender} has for ${call.receiver} is wrong, or ${call.receiver} was started with another NODE_ID.`;
-  if (call !== undefined && reason === 'stale')
-    return `${call.reached} rejected a call from ${call.sender}: their clocks disagree, or the call was in flight for too long. Synchronize the clocks, or upgrade both to the same release.`;
   if (reason === 'unsigned')
     return 'The call was rejected: it carries no signature. This port is for the processes of the store, which sign with its secret.';
   return `The call was rejected: ${brief[reason]}.`;

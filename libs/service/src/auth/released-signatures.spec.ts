@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 
 import { HmacAuthenticator } from './hmac-authenticator.js';
 
-// Release 0.7.0 computed these values. If one changes, the processes reject each other during a rolling upgrade.
-describe('the signatures and derived keys of release 0.7.0', () => {
+// 0.10.0 computes these values. If one changes, the processes reject each other during a rolling upgrade.
+describe('the challenge requests and derived keys of 0.10.0', () => {
   it.each<[string, string | Uint8Array, string, string, string]>([
     [
       'the shortest secret',
@@ -55,12 +55,13 @@ describe('the signatures and derived keys of release 0.7.0', () => {
       'czLXqsVdlRJJXG6J-lh8SG_SixoFfdfaghOCBSSp4io',
     ],
   ])('are unchanged for %s', (_, secret, text, mac, key) => {
-    const receiver = new HmacAuthenticator({ self: 'order-1', secret, clockMs: () => 1_000_000 });
+    const receiver = new HmacAuthenticator({ self: 'order-1', secret });
     const headers = { authorization: `Toystore-1 catalog:order-1:1000000:AAAAAAAAAAAAAAAA:1:${mac}` };
 
-    const sender = receiver.verify({ method: 'POST', path: text, headers, body: Buffer.from('{"name":"é"}') });
+    const verify = () => receiver.verify({ method: 'POST', path: text, headers, body: Buffer.from('{"name":"é"}') });
 
-    expect(sender).toBe('catalog');
+    // The signature is verified first, so another one would be rejected as `bad_signature`.
+    expect(verify).toThrow(expect.objectContaining({ wwwAuthenticate: expect.stringContaining('"unchallenged"') }));
     expect(Buffer.from(receiver.deriveKey(text)).toString('base64url')).toBe(key);
   });
 });

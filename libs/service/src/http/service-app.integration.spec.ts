@@ -12,6 +12,7 @@ import { MetricsModule } from '../metrics/metrics.module.js';
 import { ProblemError } from '../problem/problem-error.js';
 import { clusterSecret as secret } from '../testing/boot-service.js';
 import { sendRaw } from '../testing/raw-http.js';
+import { signFor } from '../testing/sign-for.js';
 import { portOf, TinyPublicModule } from '../testing/tiny-store.js';
 
 import { createServiceApp } from './service-app.js';
@@ -34,11 +35,12 @@ it('createServiceApp serves the given modules with authentication, validation, p
     MetricsModule.forRoot({ registry: new Registry() }),
     FaultsModule.forRoot(new FaultBoard({ points: [], disk, logger })),
   ];
+  const auth = new HmacAuthenticator({ self: 'tiny', secret });
   const app = await createServiceApp(
     { module: class Root {}, imports },
     {
       kind: 'internal',
-      auth: new HmacAuthenticator({ self: 'tiny', secret }),
+      auth,
       logger,
       toProblem: (error) => (String(error).includes('hunter2') ? new ProblemError('no-leader', 'Retry.') : undefined),
       fastPath: (request, response) => {
@@ -52,7 +54,7 @@ it('createServiceApp serves the given modules with authentication, validation, p
   const caller = new HmacAuthenticator({ self: 'catalog', secret });
   const unsigned = async (path: string) => (await sendRaw(portOf(app), 'GET', path))?.status;
   const signed = async (method: string, path: string, body = '') => {
-    const signature = caller.sign({ method, path, receiver: 'tiny', body: Buffer.from(body) });
+    const signature = signFor(auth, caller, { method, path, receiver: 'tiny', body: Buffer.from(body) });
     const headers = { 'content-type': 'application/json', ...signature };
     return (await sendRaw(portOf(app), method, path, { headers, body }))?.status;
   };

@@ -12,6 +12,7 @@ import { ProblemError } from '../problem/problem-error.js';
 import { bootService, clusterSecret } from '../testing/boot-service.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
 import { sendRaw } from '../testing/raw-http.js';
+import { signFor } from '../testing/sign-for.js';
 import { portOf, TinyPublicModule } from '../testing/tiny-store.js';
 
 class NoLeader extends Error {}
@@ -70,7 +71,12 @@ describe('the HTTP pipeline of an internal application', () => {
   afterAll(() => app.close());
 
   const send = (method: string, path: string, headers?: Record<string, string>, body: string | Buffer = '') => {
-    const signature = caller.sign({ method, path, receiver: 'odd', body: Buffer.from(body) });
+    const signature = signFor(app.get(HmacAuthenticator), caller, {
+      method,
+      path,
+      receiver: 'odd',
+      body: Buffer.from(body),
+    });
     return sendRaw(port, method, path, { headers: { ...headers, ...signature }, body });
   };
 

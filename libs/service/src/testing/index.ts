@@ -5,3 +5,4 @@ export {
   type DocumentedSetting,
   documentedSettings,
 } from './documented-settings.js';
+export { signFor } from './sign-for.js';
