@@ -1,3 +1,5 @@
+import damerauLevenshtein from 'damerau-levenshtein';
+
 /**
  * The settings of all the store's processes. They share their settings files, so each process must also recognize the
  * settings of the others. A test compares this list with the settings reference.
@@ -83,7 +85,7 @@ function plausibleEdits(variable: string, setting: string): number {
   if (unitSuffix.test(setting) && withoutUnit(variable) === withoutUnit(setting)) return 0;
   const [given, wanted] = [lettersOf(variable), lettersOf(setting)];
   if (Math.abs(given.length - wanted.length) > 2) return Infinity;
-  const edits = editDistance(given, wanted);
+  const edits = damerauLevenshtein(given, wanted).steps;
   // An omitted or misplaced letter is a typing error even in a short name, unless it leaves a word such as `HOT`.
   const addsNoLetter = given.length <= wanted.length && [...given].every((letter) => wanted.includes(letter));
   if (edits === 0 || (edits === 1 && addsNoLetter && given.length > 3)) return edits;
@@ -99,23 +101,4 @@ function lettersOf(name: string): string {
     .toUpperCase()
     .replaceAll(/[_.-]/g, '')
     .replaceAll(/(.)\1+/g, '$1');
-}
-
-/** Counts the insertions, deletions, substitutions and swaps of adjacent letters that turn one text into the other. */
-function editDistance(one: string, other: string): number {
-  const width = other.length + 1;
-  const distances: number[] = [];
-  const at = (row: number, column: number): number => distances[row * width + column] ?? Infinity;
-  for (let row = 0; row <= one.length; row += 1)
-    for (let column = 0; column < width; column += 1) {
-      if (row === 0 || column === 0) {
-        distances.push(row + column);
-        continue;
-      }
-      const isSwap = row > 1 && column > 1 && one[row - 1] === other[column - 2] && one[row - 2] === other[column - 1];
-      const substituted = at(row - 1, column - 1) + (one[row - 1] === other[column - 1] ? 0 : 1);
-      const swapped = isSwap ? at(row - 2, column - 2) + 1 : Infinity;
-      distances.push(Math.min(at(row - 1, column) + 1, at(row, column - 1) + 1, substituted, swapped));
-    }
-  return at(one.length, other.length);
 }

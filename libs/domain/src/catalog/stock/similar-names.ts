@@ -57,7 +57,10 @@ function plainForm(name: string): string {
     .toLowerCase();
 }
 
-/** An edit inserts, deletes or replaces one character, or swaps two adjacent ones. */
+/**
+ * An edit inserts, deletes or replaces one character, or swaps two adjacent ones. This check takes linear time. Computing
+ * the edit distance to each of 10,000 long names would block the catalog for most of a second.
+ */
 function isOneEditAway(one: string, other: string): boolean {
   let common = 0;
   while (common < one.length && one[common] === other[common]) common += 1;
