@@ -20,13 +20,6 @@ describe('the README', () => {
     expect([...shown.keys()]).toEqual(Object.keys(sources));
     for (const [name, page] of Object.entries(sources)) expect(examplesIn(page).get(name)).toContain(shown.get(name));
   });
-
-  it("ends with a table of the manual's sections", () => {
-    const sections = [...read('docs/README.md').matchAll(/^## (.+)/gm)].map(([, title]) => title);
-    const rows = read('README.md').trimEnd().split('\n').slice(-sections.length);
-
-    expect(rows.map((row) => /^\| \[(.+?)\]/.exec(row)?.[1])).toEqual(sections);
-  });
 });
 
 it('every example in a README or the manual listens on loopback by default', () => {

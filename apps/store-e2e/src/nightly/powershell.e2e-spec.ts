@@ -1,25 +1,24 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import { startLab } from '../lab-up.js';
+import { namedBlock } from '../named-block.js';
 
 const workspace = fileURLToPath(new URL('../../../../', import.meta.url));
 const env = { ...process.env, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off', NO_COLOR: '1' };
 const hasPowerShell = spawnSync('pwsh', ['--version'], { env }).status === 0;
-if (!hasPowerShell) console.warn('The PowerShell commands of the README are not tested: pwsh is not on the PATH.');
+if (!hasPowerShell) console.warn('The PowerShell commands of the manual are not tested: pwsh is not on the PATH.');
 
 (hasPowerShell ? describe : describe.skip)('the PowerShell form of the tour in the README', () => {
   it('places orders before and after the leader is killed, and verifies them', async () => {
-    const readme = await readFile(join(workspace, 'README.md'), 'utf8');
-    const [, tour = ''] = /```powershell \[tour\]\n(.*?)```/s.exec(readme) ?? [];
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-powershell-'));
     const up = await startLab(dataDir);
     try {
-      const script = tour
+      const script = namedBlock('powershell-tour')
         .replaceAll('http://127.0.0.1:8080', up.url)
         .replaceAll(/^Invoke-RestMethod .+/gm, '$& | ConvertTo-Json -Compress')
         .replaceAll(/^npm\.cmd run (.+)/gm, `npm run --silent $1 --data-dir '${dataDir}'`);

@@ -5,7 +5,7 @@ const directory = 'leader/dist/directory';
 /** Bugs that mistake a slow process for a dead one. */
 export const slownessMutants = mutantsIn(
   'libs',
-  { source: 'docs/store/README.md#slow-links', breaks: 'Slow Not Dead' },
+  { source: 'docs/store/runbook.md#a-member-is-slow', breaks: 'Slow Not Dead' },
   [
     {
       name: 'late call abandoned',
