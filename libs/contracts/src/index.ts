@@ -3,7 +3,7 @@ export { OrderAudit, SoldProduct } from './audit/order-audit.js';
 export { KnownFrontend, knownFrontendsMax, SettingsAudit } from './audit/settings-audit.js';
 export { addToSoldDigest, digestIdOfSale, emptySoldDigest, type Sale } from './audit/sold-digest.js';
 export type { ProblemResponse, Unavailable } from './clients/read-response.js';
-export { callDeadlineMsDefault, type CallOptions, CallSender, type Exchanged } from './clients/call-sender.js';
+export { type CallOptions, CallSender, type Exchanged } from './clients/call-sender.js';
 export { readResult, requireSuccess, UpstreamProblemError } from './clients/read-result.js';
 export {
   type CatalogAuditResult,
@@ -45,28 +45,13 @@ export {
   ClusterView,
   LeaderView,
   type MemberAnswer,
-  memberAnswers,
   MemberView,
 } from './cluster/cluster-view.js';
-export {
-  ExplanationAnswer,
-  ExplanationView,
-  PastRequestsView,
-  type Serving,
-  servings,
-} from './cluster/explanation-view.js';
-export {
-  Debit,
-  DebitBatch,
-  type DebitOutcome,
-  debitOutcomes,
-  DebitResult,
-  DebitResults,
-  debitsPerBatchMax,
-} from './debits/debit.js';
+export { ExplanationAnswer, ExplanationView, PastRequestsView, type Serving } from './cluster/explanation-view.js';
+export { Debit, DebitBatch, type DebitOutcome, DebitResult, DebitResults } from './debits/debit.js';
 export { type Fault, type FaultKind, faultKinds, type KillPoint, killPoints } from './faults/fault.js';
 export { parseFault } from './faults/parse-fault.js';
-export { faultMsMax, FaultRequest } from './faults/fault-request.js';
+export { FaultRequest } from './faults/fault-request.js';
 export { FaultReport, PointPassages } from './faults/fault-report.js';
 export { Interrupts, type InterruptSignal } from './interrupts.js';
 export { LabError, type LabErrorCode } from './lab/lab-error.js';
@@ -102,7 +87,6 @@ export {
   parseIdempotencyKey,
 } from './orders/idempotency-key.js';
 export {
-  contentOf,
   isSameContent,
   KeyedOrder,
   keyedOrderOf,
@@ -120,7 +104,6 @@ export {
   logVersionMin,
   LogVersionRequest,
   logVersionWithCorrections,
-  logVersionWithCosts,
   logVersionWithDeliveries,
 } from './orders/log-version.js';
 export { maxCostSchema, parseMaxCost } from './orders/max-cost.js';
@@ -154,13 +137,7 @@ export {
   writeRefusal,
 } from './clients/place-order-result.js';
 export { ErrorSummary, problemDetails, ProblemDetails, type ProblemExtensions } from './problem/problem-details.js';
-export {
-  type ProblemCode,
-  problemCodeOf,
-  problemTypePrefix,
-  problemTypes,
-  problemTypeUri,
-} from './problem/problem-types.js';
+export { type ProblemCode, problemTypes, problemTypeUri } from './problem/problem-types.js';
 export {
   parseProductName,
   type ProductName,
@@ -205,18 +182,13 @@ export { toyListReadingLines } from './products/toy-list-reading-lines.js';
 export { correctedQuantityMax, ToyCorrection, ToyCorrectionReport } from './products/toy-correction.js';
 export {
   catalogRoutes,
-  catalogVersionOf,
-  deadlineMsMax,
   explainPath,
   faultRoutes,
   frontendRoutes,
   headerNames,
   labCommandsPath,
   labPagePath,
-  namesNextPage,
-  orderPath,
   orderRoutes,
-  ordersAfterPath,
   parseDeadlineMs,
   parsePage,
   productPath,
@@ -226,10 +198,8 @@ export {
 export { type MaxPrices, maxPricesOf, parseMaxPrices } from './sales/max-prices.js';
 export {
   OpenSale,
-  openSalesMax,
   OrderForSale,
   type SaleOutcome,
-  saleOutcomes,
   SaleResult,
   SaleResults,
   SalesBatch,
@@ -258,7 +228,7 @@ export {
 } from './transport/transport-error.js';
 export { UndiciTransport, type UndiciTransportOptions } from './transport/undici-transport.js';
 export { unreachable } from './unreachable.js';
-export { fieldProblemsMax, fieldProblemsOf, parseDto, type ParsedDto, parseResponse } from './validation/parse-dto.js';
+export { fieldProblemsOf, parseDto, type ParsedDto, parseResponse } from './validation/parse-dto.js';
 export {
   FlagProperty,
   FreeTextProperty,

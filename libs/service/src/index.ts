@@ -6,14 +6,14 @@ export {
   type IncomingCall,
   type OutgoingCall,
 } from './auth/hmac-authenticator.js';
-export { authenticatorOf, type SigningSettings } from './auth/process-authenticator.js';
-export { InternalCallGuard, OpenRoute, senderOf } from './auth/internal-call.guard.js';
+export type { SigningSettings } from './auth/process-authenticator.js';
+export { OpenRoute } from './auth/internal-call.guard.js';
 export { streamCallerOf } from './auth/stream-caller.js';
 export type { RefusalReason } from './auth/rejection.js';
 export { UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
 export { readChallenge } from './auth/www-authenticate.js';
 export { listenerUrl, readTextFile } from '@toystore/contracts/settings';
-export { type CatalogFields, catalogFields, catalogsOf, soleCatalogId } from './config/catalog-settings.js';
+export { type CatalogFields, catalogFields, catalogsOf } from './config/catalog-settings.js';
 export { type CommonFields, commonFields } from './config/common-fields.js';
 export { currencyField } from './config/currency-field.js';
 export { engineFields } from './config/engine-fields.js';
@@ -23,12 +23,10 @@ export {
   durationMs,
   type Field,
   flag,
-  identifier,
   integer,
   members,
   type MemberSetting,
   oneOf,
-  optionalSecret,
   optional,
   optionalText,
   port,
@@ -44,22 +42,14 @@ export {
   refuseSettings,
 } from './config/read-config.js';
 export { loadSettings } from './config/load-settings.js';
-export { storeHome } from './config/store-home.js';
 export type { DiskFaults } from './faults/disk-faults.js';
 export { FaultBoard, type FaultBoardOptions, FaultRefusedError } from './faults/fault-board.js';
 export { FaultsController } from './faults/faults.controller.js';
-export { FaultsModule } from './faults/faults.module.js';
 export { HealthController } from './health/health.controller.js';
-export { HealthModule } from './health/health.module.js';
 export { Readiness, type ReadinessCheck, type ReadinessReport, type ReadinessResult } from './health/readiness.js';
-export { drainServer, endOnShutdown } from './http/drain.js';
-export { DtoPipe, parseBody } from './http/dto.pipe.js';
 export { ParsedBy } from './http/parsed-by.decorator.js';
-export { readJson } from './http/read-json.js';
-export { rawBodyOf, rawTargetOf } from './auth/raw-body.js';
 export type { FastPath, ServerLimits } from './http/server-factory.js';
 export { type ListenerKind, ServiceAdapter, type ServiceAdapterOptions } from './http/service-adapter.js';
-export { createServiceApp, type ServiceAppOptions } from './http/service-app.js';
 export {
   createJsonLogger,
   JsonLogger,
@@ -67,16 +57,15 @@ export {
   type LogFacts,
   type LogSink,
 } from './log/json-logger.js';
-export { type LogLevel, logLevels } from './log/log-level.js';
+export type { LogLevel } from './log/log-level.js';
 export { annotateRequest, type AnyRequest, RequestLog } from './log/request-log.js';
-export { METRICS_REGISTRY, MetricsController } from './metrics/metrics.controller.js';
-export { MetricsModule } from './metrics/metrics.module.js';
+export { METRICS_REGISTRY } from './metrics/metrics.controller.js';
 export { BeforeShutdown, type ShutdownHook } from './module/before-shutdown.js';
 export { HttpPipelineModule, type HttpPipelineOptions } from './module/http-pipeline.module.js';
 export { SERVICE_SETTINGS, type ServiceSettings } from './module/service-settings.js';
 export { type ServiceModuleOptions, ServiceModule } from './module/service.module.js';
 export { ProblemError, type ProblemExtra } from './problem/problem-error.js';
-export { problemOf, type ProblemTranslation } from './problem/problem-of.js';
+export type { ProblemTranslation } from './problem/problem-of.js';
 export { ProblemFilter } from './problem/problem.filter.js';
 export { DataFolderError, type FolderOps, openDataFolder } from './run/data-folder.js';
 export { type HangUp, onHangUp } from './run/hang-up.js';
