@@ -48,7 +48,7 @@ export { FaultsController } from './faults/faults.controller.js';
 export { HealthController } from './health/health.controller.js';
 export { Readiness, type ReadinessCheck, type ReadinessReport, type ReadinessResult } from './health/readiness.js';
 export { ParsedBy } from './http/parsed-by.decorator.js';
-export type { FastPath, ServerLimits } from './http/server-factory.js';
+export type { ServerLimits } from './http/server-factory.js';
 export { type ListenerKind, ServiceAdapter, type ServiceAdapterOptions } from './http/service-adapter.js';
 export {
   createJsonLogger,

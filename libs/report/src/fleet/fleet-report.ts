@@ -55,7 +55,7 @@ export interface RunReport {
   readonly latency: {
     readonly query: LatencySummary;
     readonly order: LatencySummary;
-    /** The order lookups that returned an order. Absent in the reports of earlier releases. */
+    /** The order lookups that returned an order. A stored report may lack it. */
     readonly lookup?: LatencySummary;
   };
   readonly course: RunCourse;
@@ -78,11 +78,11 @@ export interface FleetReport {
   /** The planned number of visits (a product read and possibly an order), over all clients and runs. */
   readonly visitsPlanned: number;
   readonly runs: readonly RunReport[];
-  /** The result of each check, such as no overselling, over all runs. Absent in the reports of earlier releases. */
+  /** The result of each check, such as no overselling, over all runs. A stored report may lack it. */
   readonly requirements?: readonly RequirementResult[];
-  /** The failed requests of all runs, grouped, with the earliest first. Absent in the reports of earlier releases. */
+  /** The failed requests of all runs, grouped, with the earliest first. A stored report may lack it. */
   readonly failedRequests?: readonly FailedRequest[];
-  /** Whether the clients retried orders with an unknown outcome. Absent in the reports of earlier releases. */
+  /** Whether the clients retried orders with an unknown outcome. A stored report may lack it. */
   readonly idempotencyKeys?: boolean;
 }
 

@@ -7,18 +7,12 @@ import { streamCallerOf } from './stream-caller.js';
 import type { CallVerifier } from './hmac-authenticator.js';
 
 const openRouteKey = Symbol.for('@toystore/service:open-route');
-const senderKey = Symbol('sender of an internal call');
 
 /**
  * Exempts a handler or controller of an internal application from authentication. Use it only for routes that change no
  * state and reveal nothing confidential, such as health checks and metrics.
  */
 export const OpenRoute = (): ClassDecorator & MethodDecorator => SetMetadata(openRouteKey, true);
-
-/** The authenticated sender of an internal call; `undefined` on `@OpenRoute()` routes and in public apps. */
-export function senderOf(request: object): string | undefined {
-  return (request as { [senderKey]?: string })[senderKey];
-}
 
 /**
  * The global guard that authenticates the callers of an internal application. It runs after routing, so it protects
@@ -32,9 +26,8 @@ export class InternalCallGuard implements CanActivate {
 
   canActivate(context: ExecutionContext): boolean {
     if (this.isOpenRoute(context)) return true;
-    const request = context.switchToHttp().getRequest<FastifyRequest & { [senderKey]?: string }>();
-    request[senderKey] =
-      streamCallerOf(request.raw) ??
+    const request = context.switchToHttp().getRequest<FastifyRequest>();
+    if (streamCallerOf(request.raw) === undefined)
       this.verifier.verify({
         method: request.method,
         path: rawTargetOf(request),

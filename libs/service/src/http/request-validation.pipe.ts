@@ -5,7 +5,7 @@ import { getMetadataStorage, validate, type ValidationError, type ValidatorOptio
 
 import type { ProblemError } from '../problem/problem-error.js';
 
-import { parseBody, validationFailed } from './dto.pipe.js';
+import { parseBody, validationFailed } from './parse-body.js';
 import type { ListenerKind } from './service-adapter.js';
 
 /** How the values of one declared type are validated. */

@@ -19,16 +19,10 @@ const headerBytesMax = 16 * 1024;
 
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/**
- * Responds to a request before the framework sees it, or returns false to pass it to the framework. It must not throw.
- */
-export type FastPath = (request: IncomingMessage, response: ServerResponse) => boolean;
-
 export interface ServerOptions {
   /** A public server normalizes the request target. An internal server leaves it exactly as it was signed. */
   readonly kind: 'public' | 'internal';
   readonly limits: ServerLimits;
-  readonly fastPath?: FastPath | undefined;
 }
 
 interface Connections {
@@ -56,7 +50,7 @@ export function endIdleConnections(server: Server): void {
 }
 
 /** Creates an HTTP server that sends a response body even for malformed requests, and that times out slow clients. */
-export function createHardenedServer(handler: RequestHandler, { kind, limits, fastPath }: ServerOptions): Server {
+export function createHardenedServer(handler: RequestHandler, { kind, limits }: ServerOptions): Server {
   const connections: Connections = { isDraining: false, open: new Set() };
   const server = createServer(
     {
@@ -79,7 +73,7 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
         return;
       }
       if (connections.isDraining) response.setHeader('connection', 'close');
-      if (fastPath === undefined || !fastPath(request, response)) handler(request, response);
+      handler(request, response);
     },
   );
   connectionsOf.set(server, connections);

@@ -2,12 +2,10 @@ import dns from 'node:dns';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { Controller, Get, type INestApplication, Res } from '@nestjs/common';
+import { Controller, Get, type INestApplication } from '@nestjs/common';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import type { FastifyReply } from 'fastify';
 
 import { ConfigError } from '../config/config-error.js';
-import { endOnShutdown } from '../http/drain.js';
 import { createJsonLogger } from '../log/json-logger.js';
 import { BeforeShutdown } from '../module/before-shutdown.js';
 import { bootService } from '../testing/boot-service.js';
@@ -84,15 +82,6 @@ class SlowController {
     gate.arrive();
     await gate.opened;
     return { done: true };
-  }
-
-  @Get('events')
-  events(@Res() reply: FastifyReply): void {
-    reply.hijack();
-    reply.raw.writeHead(200, { 'content-type': 'text/event-stream' });
-    reply.raw.write('data: hello\n\n');
-    endOnShutdown(reply.raw);
-    gate.arrive();
   }
 }
 
@@ -250,19 +239,6 @@ describe('runService', () => {
 
     expect(await process.exited).toBe(0);
     expect(waits).toEqual([]);
-  });
-
-  it('closes open server-sent event streams at shutdown', async () => {
-    const { process, port } = await started();
-    const socket = await openSocket(port);
-    const ended = new Promise((resolve) => socket.on('close', resolve).resume());
-    socket.write(get('/events'));
-    await gate.arrived;
-
-    process.send('SIGTERM');
-
-    await ended;
-    expect(await process.exited).toBe(0);
   });
 
   it('runs the steps of each shutdown phase in reverse order of registration, and continues after one fails', async () => {

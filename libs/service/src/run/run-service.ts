@@ -45,7 +45,7 @@ export const serviceAppOptions: NestApplicationOptions = Object.freeze({
 
 /** The handle that `runService` passes to a service's `main` function. */
 export interface ServiceRun {
-  /** The readiness to pass to `HealthModule.forRoot`. It reports not ready once a shutdown signal has arrived. */
+  /** The readiness of the process. It reports not ready once a shutdown signal has arrived. */
   readonly readiness: Readiness;
   /** Adopts the logger, readiness, shutdown delay and shutdown steps of an application that imports `ServiceModule`. */
   attach(app: INestApplication): void;

@@ -10,7 +10,7 @@ const responseFinish = channel('http.server.response.finish');
 
 /**
  * Passes a call from an authenticated stream to an HTTP server as an ordinary request. The application's middleware,
- * guards, interceptors, pipes and filters run exactly as they do over HTTP, and `senderOf` returns the stream's caller.
+ * guards, interceptors, pipes and filters run exactly as they do over HTTP.
  * A stream saves the HTTP parser, one signature for each call and most system calls.
  */
 export function dispatchStreamedCall(server: Server, call: ArrivedCall): void {

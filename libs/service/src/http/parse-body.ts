@@ -1,20 +1,6 @@
-import type { ArgumentMetadata, PipeTransform } from '@nestjs/common';
-import { type FieldProblem, isMessageClass, type MessageClass, parseDto } from '@toystore/contracts';
+import { type FieldProblem, type MessageClass, parseDto } from '@toystore/contracts';
 
 import { ProblemError } from '../problem/problem-error.js';
-
-/**
- * The global pipe of `createServiceApp`. It validates a `@Body()` parameter with `parseDto` if the declared type is a
- * message class of `@toystore/contracts`, and passes all other values through unchanged.
- *
- * Import the message class as a value. An `import type` is erased, and does not compile in a decorated signature.
- */
-export class DtoPipe implements PipeTransform {
-  transform(value: unknown, { type, metatype, data }: ArgumentMetadata): unknown {
-    if (type !== 'body' || data !== undefined || metatype === undefined || !isMessageClass(metatype)) return value;
-    return parseBody(metatype as MessageClass, value);
-  }
-}
 
 /** Validates a body as a message of the given class, or throws a 400 `ProblemError` that lists its problems. */
 export function parseBody<T extends object>(type: MessageClass<T>, value: unknown): T {
