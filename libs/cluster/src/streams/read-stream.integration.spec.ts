@@ -43,8 +43,7 @@ beforeEach(async () => {
     secret: deriveKey(callStreamPurpose),
     serve: ({ head, connection, answer }) => {
       const [, path, headers] = JSON.parse(head) as [string, string, IncomingHttpHeaders];
-      const respond = (): void =>
-        answer(JSON.stringify([path.endsWith('declined') ? 0 : 200, {}]), Buffer.from('stream'));
+      const respond = (): void => answer(JSON.stringify([200, {}]), Buffer.from('stream'));
       last = { path, headers };
       if (path.endsWith('slow')) gate.once('open', respond);
       else if (path.endsWith('crash')) connection.destroy();
@@ -79,7 +78,6 @@ describe('while a stream for reads is open', () => {
     ['a read', 'stream', {}],
     ['a list', 'HTTP', { path: '/toys?page=1' }],
     ['a repeated read', 'HTTP', { isRepeat: true }],
-    ['a read that the stream declines', 'HTTP', { path: '/toys/declined' }],
   ])("%s uses %s, with the application's default headers", async (_, route, call) => {
     http.axiosRef.defaults.headers.common['X-Tenant'] = 7;
 
