@@ -64,14 +64,26 @@ describe('a status that excludes a row', () => {
   it.each([
     ['only --skip excludes it', 'Ball,4,12,active,b', '--skip shelf=b'],
     ['only --only excludes it', 'Ball,4,12,active,b', '--only shelf=a'],
-    ['--only replaces the reading of the status', 'Ball,4,12,archived,b', '--only status=active'],
+    ['--only omits its unknown status', 'Ball,4,12,seasonal,b', '--only status=active'],
+    [
+      '--only accepts its status, and another column excludes it',
+      'Ball,4,12,archived,b',
+      '--only status=a* --only shelf=a',
+    ],
     ['the store does not sell its toy', 'Kite,4,12,archived,b', ''],
     ['another row sells its toy', 'Car,9,10,archived,b', ''],
   ])('does not stop the import if %s', (_, row, options) => {
     expect(read(list(row), ['Ball', 'Car'], options)).toBe('Car 4 1200');
   });
 
-  it.each(['', '--skip-invalid', '--ignore-others', '--skip status=archived', '--only shelf=a'])(
+  it.each([
+    '',
+    '--skip-invalid',
+    '--ignore-others',
+    '--skip status=archived',
+    '--only shelf=a',
+    '--only status=active',
+  ])(
     'stops the import with the options "%s", names each existing toy once, and passes after their removal',
     (options) => {
       const rows = list('Ball,4,12,archived,b / Ball,,,archived,b / Kite,1,2,draft,b / Top,ask,,Hidden,b');

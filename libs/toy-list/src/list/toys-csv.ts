@@ -96,7 +96,6 @@ function readToys(
     ...titles,
     ...selection.skipped.map((row) => ({ ...row, reason: lostStock.get(row.line) ?? row.reason })),
   ];
-  // This comes first, because an offered --only would replace the reading of the status column.
   const withdrawn = withdrawnToys(selection, { columns, options, existing });
   if (withdrawn.length > 0)
     return { kind: 'invalid', problems: shortened(withdrawn), reading: listReading(columns, { skipped }) };

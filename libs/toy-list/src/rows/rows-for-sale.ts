@@ -1,5 +1,5 @@
 import type { RowRemark } from '@toystore/contracts';
-import { identifierHeader, parentHeader } from '../table/column-words.js';
+import { identifierHeader, parentHeader, statusHeader } from '../table/column-words.js';
 import { folded, matchesPattern } from '../cells/folded.js';
 import { withInferredParents } from './inferred-parents.js';
 import { inheritedCell, type ProductRow, productRows, type Row, type RowKind } from '../table/product-rows.js';
@@ -47,7 +47,8 @@ export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelect
     const unusable =
       whyMalformed(each) ?? (view === '' ? undefined : `it repeats a product for the store view ${quoted(view)}`);
     const status = unusable === undefined ? whyWithdrawn(each, columns, parents) : undefined;
-    if (status !== undefined && !isAttachment(each, columns)) withdrawn.push({ each, reason: status });
+    const withdrawal = unusable === undefined ? (status ?? whyWithdrawnByOnly(each, columns, parents)) : undefined;
+    if (withdrawal !== undefined && !isAttachment(each, columns)) withdrawn.push({ each, reason: withdrawal });
     const reason = unusable ?? status ?? whyFiltered(each, columns, parents) ?? whyNoToy(each, columns);
     if (reason === undefined) sold.push(each);
     else skipped.push({ line: each.row.line, name: clipped(inheritedCell(each, relating.name)), reason });
@@ -121,6 +122,19 @@ function whyWithdrawn(each: ProductRow, columns: ToyColumns, parents: Parents): 
   for (const offset of columns.roles.get('status') ?? []) {
     const word = columns.header.words[offset] ?? '';
     const why = excludingCell(each, offset, columns, parents, (value) => isForSale(value, word) === false);
+    if (why !== undefined) return why;
+  }
+  return undefined;
+}
+
+/** `--only` replaces the reading of a status column, but a value such as `archived` that it omits keeps its meaning. */
+function whyWithdrawnByOnly(each: ProductRow, columns: ToyColumns, parents: Parents): string | undefined {
+  for (const [offset, patterns] of columns.only) {
+    const word = columns.header.words[offset] ?? '';
+    if (!statusHeader.test(word)) continue;
+    const withdraws = (value: string): boolean =>
+      isForSale(value, word) === false && !patterns.some((pattern) => matchesPattern(pattern, value));
+    const why = excludingCell(each, offset, columns, parents, withdraws);
     if (why !== undefined) return why;
   }
   return undefined;
