@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { Environment } from '@toystore/service';
 import { isStream } from '../moving/file-target.js';
 import { readImport } from '../moving/read-import.js';
 import { recordedSettings } from '../moving/recorded-settings.js';
@@ -18,14 +19,14 @@ interface LocalImport {
 }
 
 /** Performs a dry run: loads and verifies the file in memory, so that it needs no writable folder. */
-async function tryImport(file: string, dataDir: string): Promise<ImportReport> {
-  const { orders, products, settings } = await readImport(file, {});
+async function tryImport(file: string, dataDir: string, env: Environment = {}): Promise<ImportReport> {
+  const { orders, products, settings } = await readImport(file, env);
   return { dataDir, orders, products, ...settings };
 }
 
-/** Like {@link tryImport}, but also checks the store that the file would replace. */
+/** Like {@link tryImport}, but also checks the settings, and the store that the file would replace. */
 async function tryImportOver(file: string, dataDir: string): Promise<ImportReport> {
-  const report = await tryImport(file, dataDir);
+  const report = await tryImport(file, dataDir, process.env);
   await requireReplaceable(resolve(dataDir), report.orders);
   return report;
 }
