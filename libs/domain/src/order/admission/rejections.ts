@@ -19,7 +19,7 @@ export function notSold(reason: RejectionReason, { name, quantity }: OrderConten
 export function priceTooHigh(priceCents: number, { name, quantity }: OrderContent): RejectionOf<'price_too_high'> {
   const price = toDecimal(priceCents);
   const cost = toDecimal(priceCents * quantity);
-  const detail = `The price of '${name}' is ${price.toFixed(2)}, so the order would cost ${cost.toFixed(2)}, which is more than it accepted. Nothing was placed. To buy at this price, order again with a new Idempotency-Key and a higher Max-Cost.`;
+  const detail = `The price of '${name}' was ${price.toFixed(2)} when the order arrived, so it would have cost ${cost.toFixed(2)}, which is more than it accepted. Nothing was placed. To buy at this price, order again with a new Idempotency-Key and a higher Max-Cost.`;
   return { kind: 'price_too_high', detail, price };
 }
 
