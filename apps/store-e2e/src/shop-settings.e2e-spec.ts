@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type LocalStore, startStore } from '@toystore/lab';
-import { previousRelease } from './earlier-release/earlier-release.js';
+import { EarlierRelease, previousRelease } from './earlier-release/earlier-release.js';
 import { stopUpgradedStore, UpgradedStore } from './earlier-release/upgraded-store.js';
 import { labMain } from './lab-up.js';
 import { until } from './store-under-test.js';
@@ -67,6 +67,8 @@ describe('a shop in euros without restocking', () => {
       const importing = ['import', `${dataDir}.toystore`, '--data-dir', dataDir];
       await expect(lab(importing, { CURRENCY: 'USD' })).rejects.toThrow(/are in EUR.*Nothing was changed/);
       await expect(lab(importing, { RESTOCK: 'on' })).rejects.toThrow(/had restocking off.*Nothing was changed/);
+      const dryRun = lab([...importing, '--replace', '--dry-run'], { RESTOCK: 'on' });
+      await expect(dryRun).rejects.toThrow('had restocking off');
       await lab(importing);
       await rm(join(dataDir, 'last-settings.json'));
 
@@ -94,6 +96,22 @@ describe('a shop in euros without restocking', () => {
     expect(await shown(await start(dataDir), 'owl')).toEqual({ currency: 'EUR', quantity: 0 });
     await store?.stop();
   }, 600_000);
+});
+
+describe('a shop that has changed its settings during a rollback', () => {
+  it('keeps the changed ones after the next upgrade', async () => {
+    const dataDir = join(folder, 'shop');
+    const earlier = await EarlierRelease.install(previousRelease, ['catalog']);
+    try {
+      await start(dataDir, { CURRENCY: 'GBP', RESTOCK: 'on' });
+      await sellOut(await start(dataDir, { ...earlier.env, ...euroShop }));
+      await writeFile(join(dataDir, 'last-settings.json'), '{"isRestocking":false,"currency":"EUR"}');
+
+      expect(await shown(await start(dataDir))).toEqual({ currency: 'EUR', quantity: 0 });
+    } finally {
+      await earlier.remove();
+    }
+  }, 300_000);
 });
 
 describe('a store that never had a setting', () => {

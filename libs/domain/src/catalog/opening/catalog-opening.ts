@@ -47,7 +47,7 @@ export class CatalogOpening {
    */
   @OnElected('catalog')
   async open({ term }: Fence, signal: AbortSignal): Promise<void> {
-    if (this.epoch.isOpen) return;
+    if (this.epoch.isOpen) return this.settings.store();
     // This process is resuming in the same term, after a leadership transfer in which no member took over. No other
     // catalog can have been the leader, so the cached entries remain valid.
     if (this.publisher.epoch === term) {

@@ -8,7 +8,7 @@ import { StockStateMachine } from '../stock/stock-state-machine.js';
 export interface GivenSettings {
   /** The variables that are set. They replace the stored values. */
   readonly set: ShopSettings;
-  /** The values that only fill gaps in the stored ones. */
+  /** The values of the last start. They fill gaps in the stored ones, and replace those that a rollback has outdated. */
   readonly recorded: ShopSettings;
 }
 
@@ -46,6 +46,9 @@ export class StoredSettings {
   }
 
   private get chosen(): ShopSettings {
-    return { ...this.given.recorded, ...this.machine.ledger.settings, ...this.given.set };
+    const { recorded, set } = this.given;
+    const { settings, areSettingsOutdated } = this.machine.ledger;
+    const isRecordNewer = areSettingsOutdated && this.storedAt === undefined;
+    return { ...recorded, ...settings, ...(isRecordNewer && recorded), ...set };
   }
 }

@@ -216,5 +216,7 @@ export type ImportOutcome = Extract<StockResult, { kind: 'imported' | 'too_many'
 /** The fields of a committed log entry that the stock ledger needs to apply it. */
 export interface StockEntry {
   readonly index: number;
+  /** The term of the catalog that proposed the entry. */
+  readonly term?: number;
   readonly command: StockCommand;
 }

@@ -67,11 +67,14 @@ export class StockLedger {
   private soldCount = 0;
   private digest = emptySoldDigest;
   private longestLease: number | undefined;
-  private shopSettings: ShopSettings | undefined;
+  private shopSettings: StockSnapshot['settings'];
+  /** The catalog's term in the last entry since the start or the last snapshot. */
+  private entryTerm = 0;
 
-  apply({ index, command }: StockEntry): StockResult {
+  apply({ index, term = 0, command }: StockEntry): StockResult {
     invariant(index > this.lastIndex, `entry ${index} comes after entry ${this.lastIndex}`);
     this.lastIndex = index;
+    this.entryTerm = term;
     switch (command.kind) {
       case 'load':
         return { kind: 'loaded', first: this.load(command.products) };
@@ -87,7 +90,7 @@ export class StockLedger {
         this.longestLease = command.longestMs;
         return { kind: 'lease-recorded' };
       case 'version':
-        if ('settings' in command) this.shopSettings = { ...this.shopSettings, ...command.settings };
+        if ('settings' in command) this.shopSettings = { term, values: { ...this.settings, ...command.settings } };
         return { kind: 'version-recorded' };
       case 'import':
         return this.import(command);
@@ -153,7 +156,12 @@ export class StockLedger {
   }
 
   get settings(): ShopSettings {
-    return this.shopSettings ?? {};
+    return this.shopSettings?.values ?? {};
+  }
+
+  /** Whether a catalog of 0.10.0 has led since the settings were stored. Any later release stores them in each term. */
+  get areSettingsOutdated(): boolean {
+    return this.entryTerm > (this.shopSettings?.term ?? Infinity);
   }
 
   find(name: string): ProductFigures | undefined {

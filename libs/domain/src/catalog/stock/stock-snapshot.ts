@@ -28,8 +28,8 @@ export interface StockSnapshot {
   /** The stock counters of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];
   readonly hasDeliveries?: true;
-  /** Absent until a setting is stored. A catalog of 0.10.0 drops this field. */
-  readonly settings?: ShopSettings;
+  /** The shop settings, and the catalog's term in which they were stored. A catalog of 0.10.0 drops this field. */
+  readonly settings?: { readonly term: number; readonly values: ShopSettings };
 }
 
 /** The log store verifies the checksums of snapshots, so it is sufficient to check the version. */

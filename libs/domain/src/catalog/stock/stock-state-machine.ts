@@ -23,9 +23,9 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
     return this.changes;
   }
 
-  apply({ index, command }: CommittedEntry<StockCommand>): StockResult {
+  apply({ index, term, command }: CommittedEntry<StockCommand>): StockResult {
     this.cachedDigest = undefined;
-    const result = this.ledger.apply({ index, command });
+    const result = this.ledger.apply({ index, term, command });
     this.changes.next();
     return result;
   }
