@@ -199,7 +199,8 @@ describe('a store on local disks', () => {
       const copy = await readFile(copyOf('order-1'), 'utf8');
       expect(modeOf(join(folder, 'shop.dump'))).toBe(0o600);
 
-      await expect(open(env)).rejects.toThrow(`move ${copyOf('order-1')} away`);
+      // Any of the replicas may be the first to exit.
+      await expect(open(env)).rejects.toThrow(new RegExp(`move ${copyOf('order-[123]')} away`));
       for (const replica of replicas) expect(await readFile(copyOf(replica), 'utf8')).toBe(copy);
 
       await follow('accept-loss');
