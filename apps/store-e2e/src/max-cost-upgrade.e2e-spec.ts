@@ -35,13 +35,20 @@ describe('Max-Cost in a store that also runs the previous release', () => {
   }, 300_000);
 
   it('leaves refusals that earlier followers apply, and that stay unsold through a rollback and a second upgrade', async () => {
-    const followers = ['order-1', 'order-2', 'catalog-2', 'catalog-3'];
-    const store = await UpgradedStore.start(previousRelease, followers, {}, { catalogs: 3 });
-    const tested = ['frontend', 'catalog', 'order-3'];
-    await until('the tested processes lead', async () => {
-      const { services } = await store.under.store.status();
-      return services.filter(({ name, role }) => role === 'leader' && tested.includes(name)).length === 2;
+    const store = await UpgradedStore.start(previousRelease, ['order-1', 'order-2'], {}, { catalogs: 3 });
+    // Any catalog may win the first election, so the standbys are chosen afterwards.
+    let catalog = '';
+    await until('order-3 and a catalog lead', async () => {
+      const { leader, catalogLeader } = await store.under.store.status();
+      catalog = catalogLeader ?? '';
+      return leader === 'order-3' && catalog !== '';
     });
+    const standbys = ['catalog', 'catalog-2', 'catalog-3'].filter((name) => name !== catalog);
+    for (const name of standbys) await replace(store, [name], 'earlier');
+    const [tested, followers] = [
+      ['frontend', catalog, 'order-3'],
+      ['order-1', 'order-2', ...standbys],
+    ];
     await expectPlaced(store, 'before', 29.97);
     const logVersion = await store.logVersion();
 
