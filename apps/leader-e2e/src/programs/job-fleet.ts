@@ -48,6 +48,7 @@ export class JobProcess {
   }
 
   async call<T>(name: 'open' | 'state' | 'unassigned' | 'jobs', ...args: unknown[]): Promise<T> {
+    if (!this.isUp) throw new Error(`${this.id} has exited:\n${this.events.join('\n')}`);
     const reply = new Promise<Message>((resolve) =>
       this.child.send({ id: this.waiting.push(resolve) - 1, name, args }),
     );
