@@ -146,6 +146,8 @@ const shoppers: [Device, Screen][] = [
           for (const offset of [2, 3, 4]) await other.buy(toy(offset)).press('Enter');
           await tab.untilReceipts(3);
           await other.page.close();
+          // A poll may have seen an order before its response, and offers it until the next poll.
+          await until('no order is offered', async () => (await tab.noticeButton('Check again').count()) === 0);
         },
       ],
       [
