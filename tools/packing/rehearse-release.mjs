@@ -26,7 +26,7 @@ const application = `
   LeaderInterval(100)(Jobs.prototype, 'tick', Object.getOwnPropertyDescriptor(Jobs.prototype, 'tick'));
   class AppModule {}
   const leader = LeaderModule.forRoot({ members: [{ id: 'a', url: 'http://127.0.0.1:' + process.argv[2] }] });
-  Module({ imports: [leader, CoherentCacheModule.forRoot({})], providers: [Jobs] })(AppModule);
+  Module({ imports: [leader, CoherentCacheModule.forRoot({ instances: 'one' })], providers: [Jobs] })(AppModule);
 
   (async () => {
     const hasRun = new Promise((resolve) => (ran = resolve));

@@ -344,7 +344,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
         const later = await start({ controllers });
         const withoutDatabase = await start({
           controllers,
-          imports: [CoherentCacheModule.forRoot({ metrics: false })],
+          imports: [CoherentCacheModule.forRoot({ instances: 'one', metrics: false })],
         });
 
         const responses: unknown[] = [];

@@ -20,7 +20,7 @@ export const request = <T>(handle: () => Promise<T>): Promise<T> =>
   outside.runInAsyncScope(() => Promise.resolve().then(handle));
 
 export function inOneProcess(time: ManualScheduler): Record<'reader' | 'writer', CoherentCache> {
-  const cacheStore = createStore(parseCacheOptions({ metrics: false }), time);
+  const cacheStore = createStore(parseCacheOptions({ instances: 'one', metrics: false }), time);
   const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
   const cache = new CoherentCache(runtime);
   return { reader: cache, writer: cache };

@@ -9,7 +9,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 
 import { CoherentCacheModule } from '../src/module/coherent-cache.module.js';
-import type { OwnDataCacheOptions } from '../src/serving/cache-options.js';
+import type { KeepingOptions } from '../src/serving/cache-options.js';
 import { CoherentCache } from '../src/serving/coherent-cache.service.js';
 
 export const adapters: [string, () => AbstractHttpAdapter][] = [
@@ -19,7 +19,7 @@ export const adapters: [string, () => AbstractHttpAdapter][] = [
 ];
 
 interface RouteModule extends ModuleMetadata, Pick<NestApplicationOptions, 'instrument'> {
-  readonly cache?: OwnDataCacheOptions;
+  readonly cache?: KeepingOptions;
 }
 
 interface RouteApplication {
@@ -41,7 +41,10 @@ export function routeApplication(
   return async ({ cache, instrument, ...module }, prepare) => {
     const warnings: string[] = [];
     const warn = (line: string): void => void warnings.push(line);
-    const imports = [CoherentCacheModule.forRoot({ metrics: false, ...cache }), ...(module.imports ?? [])];
+    const imports = [
+      CoherentCacheModule.forRoot({ instances: 'one', metrics: false, ...cache }),
+      ...(module.imports ?? []),
+    ];
     const app = await NestFactory.create({ ...module, imports, module: class AppModule {} }, adapter(), {
       logger: { log: () => undefined, warn, error: warn },
       abortOnError: false,

@@ -39,7 +39,7 @@ function feature(cacheModule: DynamicModule, interceptor: Type, isBoundGlobally:
 describe.each([
   [
     '@quorumkit/cache',
-    (isGlobal: boolean) => CoherentCacheModule.forRoot({ name: 'visits', isGlobal }),
+    (isGlobal: boolean) => CoherentCacheModule.forRoot({ instances: 'one', name: 'visits', isGlobal }),
     CacheInterceptor,
   ],
   ["Nest's CacheModule", (isGlobal: boolean) => CacheModule.register({ isGlobal }), NestCacheInterceptor],

@@ -71,7 +71,7 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * @example
  * ```ts
  * const imports = [
- *   CoherentCacheModule.forRoot({ isGlobal: true }),
+ *   CoherentCacheModule.forRoot({ instances: 'one', isGlobal: true }),
  *   CacheModule.registerAsync({ inject: [CoherentCache], useFactory: coherentCacheManagerOptions }),
  * ];
  * ```

@@ -138,7 +138,7 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of the process’s own 
   let cache: CoherentCache;
 
   beforeEach(async () => {
-    const cacheModule = CoherentCacheModule.forRoot({ metrics: false, isGlobal: true });
+    const cacheModule = CoherentCacheModule.forRoot({ instances: 'one', metrics: false, isGlobal: true });
     const module = await Test.createTestingModule({
       imports: [
         cacheModule,

@@ -130,7 +130,7 @@ describe('a set in a request for a cached route', () => {
     const method = { value, configurable: true, writable: true };
     const decorated = Reflect.decorate([All(':name'), ...decorators], Pages.prototype, 'page', method);
     Object.defineProperty(Pages.prototype, 'page', decorated);
-    const imports = [CoherentCacheModule.forRoot({ metrics: false })];
+    const imports = [CoherentCacheModule.forRoot({ instances: 'one', metrics: false })];
     const builder = Test.createTestingModule({ imports, controllers: [Pages] });
     app = (await builder.overrideProvider(CoherentCache).useValue(cache).compile()).createNestApplication();
     await app.listen(0, '127.0.0.1');

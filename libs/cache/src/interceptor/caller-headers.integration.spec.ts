@@ -17,7 +17,7 @@ import {
 } from '@nestjs/common';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
-import type { OwnDataCacheOptions } from '../serving/cache-options.js';
+import type { KeepingOptions } from '../serving/cache-options.js';
 import { absent } from '../serving/loaded.js';
 import { createGate } from '../testing/gate.js';
 import { CacheInterceptor } from './cache.interceptor.js';
@@ -50,7 +50,7 @@ describe.each(adapters)('the response headers that a load sets, on %s', (platfor
     handler: Handler,
     {
       options = {} as CachedOptions,
-      cache = {} as OwnDataCacheOptions,
+      cache = {} as KeepingOptions,
       before = [] as NestInterceptor[],
       after = [] as NestInterceptor[],
     } = {},

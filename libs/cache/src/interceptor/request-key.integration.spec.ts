@@ -61,7 +61,11 @@ async function start(
     }
   }
   const app = await NestFactory.create(
-    { module: class Shop {}, imports: [CoherentCacheModule.forRoot({ ...options })], controllers: [ToysController] },
+    {
+      module: class Shop {},
+      imports: [CoherentCacheModule.forRoot({ instances: 'one', ...options })],
+      controllers: [ToysController],
+    },
     adapter,
     { logger: false, abortOnError: false },
   );

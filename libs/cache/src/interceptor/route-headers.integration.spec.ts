@@ -146,7 +146,7 @@ describe.each([
   let url: string;
 
   beforeAll(async () => {
-    const cache = CoherentCacheModule.forRoot({ metrics: false, ignoreHeaders: ['X-Edge-*'] });
+    const cache = CoherentCacheModule.forRoot({ instances: 'one', metrics: false, ignoreHeaders: ['X-Edge-*'] });
     const root = { module: class AppModule {}, imports: [cache], controllers: [OwnController, OuterController] };
     const logger = { log() {}, error() {}, warn: (message: string) => void warnings.push(message) };
     app = await NestFactory.create(root, adapter(), { logger });

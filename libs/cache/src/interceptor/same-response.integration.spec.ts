@@ -227,7 +227,7 @@ describe.each(adapters)('a route with @Cached on $platform', ({ createAdapter })
 
   async function start(isCached: boolean): Promise<string> {
     @Module({
-      imports: [CoherentCacheModule.forRoot({ metrics: false, streamBytesMax: 400 })],
+      imports: [CoherentCacheModule.forRoot({ instances: 'one', metrics: false, streamBytesMax: 400 })],
       controllers: [CacheableController, UnshareableController],
     })
     class AppModule {}

@@ -94,7 +94,7 @@ async function twoMembers(setting: Setting) {
     const instances = acrossInstances({ waitMs: 600_000, ...(at === 1 && setting.follower) });
     const imports = [
       LeaderModule.forRoot({ ...group, metrics: false, ...(host === 'no HTTP' && { listen: { port } }) }),
-      CoherentCacheModule.forRoot({ metrics: false, ...((at === 1 || leaderUsesInstances) && { instances }) }),
+      CoherentCacheModule.forRoot({ metrics: false, instances: at === 1 || leaderUsesInstances ? instances : 'one' }),
     ];
     const module = await Test.createTestingModule({ imports, providers: at === 1 ? [NeverLeads] : [] }).compile();
     if (host === 'no HTTP') return module.init();

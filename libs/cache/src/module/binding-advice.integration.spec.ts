@@ -151,7 +151,7 @@ describe.each(adapters)('warnings about the interceptors of routes, on %s', (_, 
 it('does not warn of a missing interceptor in a script, which serves no routes', async () => {
   const warnings: string[] = [];
   const warn = (line: string): void => void warnings.push(line);
-  const imports = [CoherentCacheModule.forRoot({ metrics: false })];
+  const imports = [CoherentCacheModule.forRoot({ instances: 'one', metrics: false })];
 
   const script = await NestFactory.createApplicationContext(
     { module: class AppModule {}, imports, controllers: [Unbound] },

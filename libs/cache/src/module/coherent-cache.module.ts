@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import {
   Inject,
   Module,
@@ -40,7 +42,8 @@ const OPTIONS = Symbol.for('@quorumkit/cache:options');
 const RUNTIME = Symbol.for('@quorumkit/cache:runtime');
 const LIFECYCLE = Symbol.for('@quorumkit/cache:instance');
 
-const defaultOptions: OwnDataCacheOptions = Object.freeze({});
+/** Stands for every options object that has only this mode. */
+const oneProcess: OwnDataCacheOptions = Object.freeze({ instances: 'one' });
 
 /**
  * The dynamic module for each options object. Nest distinguishes dynamic modules by identity, and would create a
@@ -53,11 +56,11 @@ const modules = new WeakMap<object, DynamicModule>();
  * provides {@link LeaseRenewer}.
  *
  * Register it once in the root module, with `isGlobal: true`. Alternatively, each feature module can import it. Modules
- * that pass the same options object to `forRoot`, or no options, share one cache.
+ * that pass the same options object to `forRoot`, or only `instances: 'one'`, share one cache.
  *
  * @example
  * ```ts
- * @Module({ imports: [CoherentCacheModule.forRoot({ isGlobal: true, capacity: 10_000 })] })
+ * @Module({ imports: [CoherentCacheModule.forRoot({ instances: 'one', isGlobal: true, capacity: 10_000 })] })
  * export class AppModule {}
  * ```
  */
@@ -71,17 +74,19 @@ export class CoherentCacheModule implements NestModule {
   }
 
   /**
-   * Registers the cache. Without `origin`, `subscriberId`, `callbackUrl` and `auth`, it caches the application's own
-   * data. Pass `database` to follow PostgreSQL, or `instances` to invalidate on all instances of the application.
+   * Registers the cache. The options must name a mode: `instances` or `database` for the application's own data, or
+   * `origin` for the data of another service.
    *
    * The application fails at startup with {@link CacheOptionsError} if the options are invalid, and with
    * {@link SecondCacheError} if it creates two caches for the same data.
    */
-  static forRoot(options: GivenOptions & { readonly isGlobal?: boolean } = defaultOptions): DynamicModule {
-    let module = modules.get(options);
+  static forRoot(options: GivenOptions & { readonly isGlobal?: boolean }): DynamicModule {
+    // A JavaScript program that passes nothing must also reach the error about the mode.
+    const given: typeof options = isDeepStrictEqual(options, oneProcess) ? oneProcess : (options ?? {});
+    let module = modules.get(given);
     if (module === undefined) {
-      module = CoherentCacheModule.forRootAsync({ useFactory: () => options, isGlobal: options.isGlobal ?? false });
-      modules.set(options, module);
+      module = CoherentCacheModule.forRootAsync({ useFactory: () => given, isGlobal: given.isGlobal ?? false });
+      modules.set(given, module);
     }
     return module;
   }

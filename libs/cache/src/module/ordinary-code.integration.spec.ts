@@ -28,7 +28,7 @@ import { map } from 'rxjs';
 import { cacheGroup } from '../core/cache-key.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
-import type { OwnDataCacheOptions } from '../serving/cache-options.js';
+import type { KeepingOptions } from '../serving/cache-options.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { absent, versioned } from '../serving/loaded.js';
 import { createGate, type Gate } from '../testing/gate.js';
@@ -159,15 +159,11 @@ describe.each([
   ['Fastify', () => new FastifyAdapter()],
   ['NodeAdapter', () => new NodeAdapter()],
 ])('the cache in an ordinary application on %s', (platform, adapter) => {
-  async function start(
-    options: OwnDataCacheOptions = {},
-    prepare?: () => void,
-    providers: Provider[] = [],
-  ): Promise<void> {
+  async function start(options: KeepingOptions = {}, prepare?: () => void, providers: Provider[] = []): Promise<void> {
     const log = (line: string) => void logged.push(line);
     const root = {
       module: class AppModule {},
-      imports: [CoherentCacheModule.forRoot({ metrics: false, ...options })],
+      imports: [CoherentCacheModule.forRoot({ instances: 'one', metrics: false, ...options })],
       controllers: [Routes],
       providers: [Prices, { provide: APP_INTERCEPTOR, useClass: CacheInterceptor }, ...providers],
     };

@@ -39,7 +39,7 @@ class ToysController {
 
 describe('a cache of data that the application itself owns and writes', () => {
   async function start(metadata: ModuleMetadata = {}) {
-    const imports = [CoherentCacheModule.forRoot()];
+    const imports = [CoherentCacheModule.forRoot({ instances: 'one' })];
     const app = await startFastify({ imports, controllers: [ToysController], ...metadata });
     return {
       app,
@@ -172,7 +172,7 @@ describe('a cache of data that the application itself owns and writes', () => {
   });
 
   it('runs the handler for every request if capacity is 0', async () => {
-    const { cache, get } = await start({ imports: [CoherentCacheModule.forRoot({ capacity: 0 })] });
+    const { cache, get } = await start({ imports: [CoherentCacheModule.forRoot({ instances: 'one', capacity: 0 })] });
 
     expect([(await get('/toys/tux')).how, (await get('/toys/tux')).how, shop.reads]).toEqual([
       expect.stringContaining('cache; fwd=uri-miss'),
@@ -202,17 +202,31 @@ describe('a cache of data that the application itself owns and writes', () => {
         return {};
       }
     }
-    @Module({ imports: [CoherentCacheModule.forRoot()], controllers: [ShelvesController] })
+    @Module({ imports: [CoherentCacheModule.forRoot({ instances: 'one' })], controllers: [ShelvesController] })
     class ShelvesModule {}
-    @Module({ imports: [CoherentCacheModule.forRoot({ capacity: 5 })], controllers: [] })
+    @Module({ imports: [CoherentCacheModule.forRoot({ instances: 'one', capacity: 5 })], controllers: [] })
     class OtherModule {}
 
-    const { app, cache } = await start({ imports: [CoherentCacheModule.forRoot(), ShelvesModule] });
+    const { app, cache } = await start({ imports: [CoherentCacheModule.forRoot({ instances: 'one' }), ShelvesModule] });
 
     expect(app.get(ShelvesController, { strict: false }).cache).toBe(cache);
-    await expect(start({ imports: [CoherentCacheModule.forRoot(), OtherModule] })).rejects.toThrow(
+    await expect(start({ imports: [CoherentCacheModule.forRoot({ instances: 'one' }), OtherModule] })).rejects.toThrow(
       "CoherentCacheModule is registered twice in this application for the application's own data (name cache)",
     );
+  });
+
+  it.each([
+    // @ts-expect-error A mode is required.
+    ['no options', () => CoherentCacheModule.forRoot()],
+    // @ts-expect-error A mode is required.
+    ['other options', () => CoherentCacheModule.forRoot({ isGlobal: true, instances: undefined })],
+    // @ts-expect-error A mode is required.
+    ['a factory', () => CoherentCacheModule.forRootAsync({ useFactory: () => ({ capacity: 5 }) })],
+  ])('does not start without a mode, and lists the choices: %s', async (_, register) => {
+    await expect(start({ imports: [register()] })).rejects.toMatchObject({
+      name: 'CacheOptionsError',
+      message: expect.stringMatching(/instances: 'one'.*\n.*database: .*\n.*origin, /),
+    });
   });
 
   it('serves each route from the cache of its own module if the application has two named caches', async () => {
@@ -234,9 +248,15 @@ describe('a cache of data that the application itself owns and writes', () => {
         return { shelf: 'plush' };
       }
     }
-    @Module({ imports: [CoherentCacheModule.forRoot({ name: 'prices' })], controllers: [PricesController] })
+    @Module({
+      imports: [CoherentCacheModule.forRoot({ instances: 'one', name: 'prices' })],
+      controllers: [PricesController],
+    })
     class PricesModule {}
-    @Module({ imports: [CoherentCacheModule.forRoot({ name: 'shelves' })], controllers: [ShelvesController] })
+    @Module({
+      imports: [CoherentCacheModule.forRoot({ instances: 'one', name: 'shelves' })],
+      controllers: [ShelvesController],
+    })
     class ShelvesModule {}
     const { get } = await start({ imports: [PricesModule, ShelvesModule], controllers: [] });
 

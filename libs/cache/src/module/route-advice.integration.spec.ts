@@ -71,7 +71,7 @@ describe.each([
     const log = (line: string): void => void logged.push(line);
     const root = {
       module: class AppModule {},
-      imports: [CoherentCacheModule.forRoot({ metrics: false })],
+      imports: [CoherentCacheModule.forRoot({ instances: 'one', metrics: false })],
       controllers: [controller],
       providers: [{ provide: APP_INTERCEPTOR, useClass: CacheInterceptor }],
     };

@@ -60,7 +60,7 @@ class PlushController extends ToysController {}
 
 describe('@Cached routes that cannot be cached, such as @Sse routes or routes without a key', () => {
   it('are rejected at startup, with an error that names all of them', async () => {
-    const imports = [CoherentCacheModule.forRoot({ metrics: false })];
+    const imports = [CoherentCacheModule.forRoot({ instances: 'one', metrics: false })];
 
     const rejection = await startFastify({ imports, controllers: [ToysController, PlushController] }).then(
       () => undefined,

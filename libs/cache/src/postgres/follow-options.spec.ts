@@ -34,7 +34,7 @@ describe('the options of followPostgres', () => {
       () =>
         parseCacheOptions({
           database: followPostgres(url, { tables: 'all' }),
-          instances: { join: () => ({}) as never },
+          instances: { join: () => ({}) } as never,
         }),
       /cannot be combined/,
     ],

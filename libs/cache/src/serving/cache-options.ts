@@ -193,32 +193,26 @@ export interface KeepingOptions {
 }
 
 /**
- * The options of a cache for the application's own data. The application reports its writes with `mutate` or
- * `invalidate`, unless the cache follows a database.
+ * The options of a cache for the application's own data. They add one of these modes to {@link KeepingOptions}:
+ *
+ * - `instances: 'one'` declares that this process makes all writes, and reports them with `mutate` or `invalidate`. A
+ *   second process would serve old values until they expire.
+ * - `instances: acrossInstances()`, from `@quorumkit/cache/leader`, reports such writes to all instances.
+ * - `database: followPostgres(…)`, from `@quorumkit/cache/postgres`, invalidates the cache automatically after every
+ *   write to the database.
  */
-export interface OwnDataCacheOptions extends KeepingOptions {
-  /**
-   * The result of `acrossInstances()` from `@quorumkit/cache/leader`. Set it if several instances of the application
-   * write the same data.
-   */
-  readonly instances?: AcrossInstances | undefined;
-  /**
-   * The result of `followPostgres()` from `@quorumkit/cache/postgres`. With it, every write to the database invalidates
-   * the cache automatically. It cannot be combined with `instances` or `origin`.
-   */
-  readonly database?: DatabaseSource | undefined;
-  readonly subscriberId?: undefined;
-  readonly origin?: undefined;
-  readonly callbackUrl?: undefined;
-  readonly auth?: undefined;
-}
+export type OwnDataCacheOptions = KeepingOptions &
+  Partial<Readonly<Record<'subscriberId' | 'origin' | 'callbackUrl' | 'auth', undefined>>> &
+  (
+    | { readonly instances: 'one' | AcrossInstances; readonly database?: undefined }
+    | { readonly database: DatabaseSource; readonly instances?: undefined }
+  );
 
 /**
  * The options of {@link CoherentCacheModule} for a subscriber, which is a process that caches data owned by another
  * service. All durations are in milliseconds.
  *
- * To cache the application's own data, omit `subscriberId`, `origin`, `callbackUrl` and `auth`. The general options,
- * such as `capacity` and `ttlMs`, apply in both cases.
+ * To cache the application's own data, pass {@link OwnDataCacheOptions} instead.
  */
 export interface CoherentCacheOptions extends KeepingOptions {
   /**

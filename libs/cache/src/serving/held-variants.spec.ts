@@ -10,7 +10,7 @@ import { parseCacheOptions } from './parse-cache-options.js';
 
 /** Fills a cache of capacity 4 until only `toys/8` and `toys/9` remain, each in two languages. */
 async function fullCache() {
-  const cacheStore = createStore(parseCacheOptions({ metrics: false, capacity: 4 }), systemScheduler);
+  const cacheStore = createStore(parseCacheOptions({ instances: 'one', metrics: false, capacity: 4 }), systemScheduler);
   const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
   const cache = new CoherentCache(runtime);
   for (let toy = 0; toy < 10; toy += 1)

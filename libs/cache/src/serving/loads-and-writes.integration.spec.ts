@@ -12,15 +12,15 @@ import { chooseMode } from '../module/choose-mode.js';
 import { createGate } from '../testing/gate.js';
 import { Prng } from '../testing/simulation/prng.js';
 import { arrive } from './arrival.js';
-import type { OwnDataCacheOptions } from './cache-options.js';
+import type { KeepingOptions } from './cache-options.js';
 import { createRuntime } from './cache-runtime.js';
 import { createStore } from './cache-store.js';
 import { CoherentCache } from './coherent-cache.service.js';
 import type { OtherInstances } from './other-instances.js';
 import { parseCacheOptions } from './parse-cache-options.js';
 
-function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
-  const cacheStore = createStore(parseCacheOptions({ metrics: false, ...options }), systemScheduler);
+function ownCache(options: KeepingOptions = {}): CoherentCache {
+  const cacheStore = createStore(parseCacheOptions({ instances: 'one', metrics: false, ...options }), systemScheduler);
   const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
   for (const advice of ['written', 'uncopyable'] as const) jest.spyOn(runtime.advice, advice).mockReturnValue();
   return new CoherentCache(runtime);
@@ -99,7 +99,7 @@ describe('a load started by wrap()', () => {
   });
 
   it('is not cached if its request arrived during another instance’s write of the key, even if that write has since ended', async () => {
-    const store = createStore(parseCacheOptions({ metrics: false }), systemScheduler);
+    const store = createStore(parseCacheOptions({ instances: 'one', metrics: false }), systemScheduler);
     leaseToItself(store);
     const clock = { time: 0, now: () => clock.time };
     const holdOffs = new HoldOffs(clock, (key) => noteChange(store.state.changes, key));

@@ -39,13 +39,21 @@ describe('options of the cache', () => {
     expect(Object.isFrozen(config)).toBe(true);
   });
 
-  it('default to no invalidation subscription and a maxTtlMs of one day when the options are empty', () => {
-    expect(parseCacheOptions({})).toMatchObject({
+  it('default to no invalidation subscription and a maxTtlMs of one day for a single process', () => {
+    expect(parseCacheOptions({ instances: 'one' })).toMatchObject({
       subscription: undefined,
       capacity: 1_000,
       ttlMs: 60_000,
       maxTtlMs: 86_400_000,
     });
+  });
+
+  it.each([
+    [{ instances: 'two' }, /^instances must be 'one', or/],
+    [{ instances: 'one', database: { follow: () => undefined } }, /^database cannot be combined/],
+    [{ instances: 'one', ...least }, /^instances cannot be combined/],
+  ])('are rejected if the mode is unknown, or if there are two: %j', (options, problem) => {
+    expect(problemsOf(() => parseCacheOptions(options as never))).toEqual([expect.stringMatching(problem)]);
   });
 
   it('are rejected if only some of the options for subscribing to another service’s invalidations are set', () => {

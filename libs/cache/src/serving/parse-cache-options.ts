@@ -20,6 +20,11 @@ const subscriberOptionNames = [
   'auth',
 ] as const satisfies (keyof CoherentCacheOptions)[];
 
+const missingMode = `a mode is required, because the cache cannot detect other processes that write the data. Set one of these:
+      instances: 'one' if this process makes all writes, or acrossInstances() if the application has several instances
+      database: followPostgres(url, { tables }) if the data is in PostgreSQL, whichever process writes it
+      origin, with subscriberId, callbackUrl and auth, if another service owns the data`;
+
 /**
  * Validates the options and applies the defaults.
  *
@@ -97,17 +102,18 @@ function isForSubscriber(options: CoherentCacheOptions | OwnDataCacheOptions): o
 }
 
 function instancesOf(check: OptionChecks, options: CoherentCacheOptions | OwnDataCacheOptions) {
-  const { instances } = options as OwnDataCacheOptions;
+  const { instances, database } = options as OwnDataCacheOptions;
+  check.must(instances !== undefined || database !== undefined || isForSubscriber(options), missingMode);
   if (instances === undefined) return undefined;
   check.must(
-    typeof instances?.join === 'function' && !Array.isArray(instances),
-    'instances must be what acrossInstances() of @quorumkit/cache/leader returns',
+    instances === 'one' || (typeof instances?.join === 'function' && !Array.isArray(instances)),
+    "instances must be 'one', or what acrossInstances() of @quorumkit/cache/leader returns",
   );
   check.must(
     !isForSubscriber(options),
     "instances cannot be combined with origin, because it is for the application's own data: remove one of them",
   );
-  return instances;
+  return instances === 'one' ? undefined : instances;
 }
 
 function databaseOf(check: OptionChecks, options: CoherentCacheOptions | OwnDataCacheOptions): CacheConfig['database'] {

@@ -22,7 +22,7 @@ export function createInstanceInMemory(
   scheduler: Scheduler,
   options: InstanceOptions = {},
 ): InstanceInMemory {
-  const store = createStore(parseCacheOptions({ metrics: false }), scheduler);
+  const store = createStore(parseCacheOptions({ instances: 'one', metrics: false }), scheduler);
   const instance = new CacheInstance(store, group, parseInstanceOptions(options), scheduler);
   const runtime = createRuntime(store, { mode: instancesMode(instance), instances: instance });
   instance.start();

@@ -18,7 +18,7 @@ class ToysController {
     return this.cache.mutate(`toys/${name}`, () => void prices.set(name, price));
   }
 }
-@Module({ imports: [CoherentCacheModule.forRoot({ isGlobal: true })], controllers: [ToysController] })
+@Module({ imports: [CoherentCacheModule.forRoot({ instances: 'one', isGlobal: true })], controllers: [ToysController] })
 class AppModule {}
 
 const app = await NestFactory.create(AppModule);

@@ -57,7 +57,9 @@ function inMemory(): Data {
 export const modes = {
   default: async (options) => ({
     data: inMemory(),
-    instances: [{ ...(await freePorts()), imports: [CoherentCacheModule.forRoot({ ...common, ...options })] }],
+    instances: [
+      { ...(await freePorts()), imports: [CoherentCacheModule.forRoot({ instances: 'one', ...common, ...options })] },
+    ],
   }),
 
   acrossInstances: async (options) => {

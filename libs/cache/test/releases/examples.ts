@@ -23,6 +23,7 @@ import {
 } from '../../src/index.js';
 import { acrossInstances } from '../../src/leader/index.js';
 import { followPostgres, installSql } from '../../src/postgres/index.js';
+import { oneProcess } from '../differential/one-process.js';
 import { perUserOrVisitor } from '../examples/optional-login.js';
 import type { Script, Session } from './session.js';
 import { connect, openShop, type ShopOptions } from './shop.js';
@@ -158,7 +159,7 @@ export const examples: Readonly<Record<string, Script>> = {
   "mset under a route's key": sharingEntry((manager, value) => manager.mset([{ key: 'toys/tux', value }])),
 
   'an inner interceptor that sets request.startTime': mutating({
-    module: { ignoreLocals: ['request.startTime'] },
+    module: { ...oneProcess, ignoreLocals: ['request.startTime'] },
     interceptors: [
       { intercept: (_, next) => next.handle() },
       CacheInterceptor,
@@ -186,7 +187,11 @@ export const examples: Readonly<Record<string, Script>> = {
   verify: async (session) => {
     const mismatches: string[] = [];
     const shop = await openShop(session, {
-      module: { verify: 1, onMismatch: ({ key, path }) => void mismatches.push(`${key} is stale at ${path}`) },
+      module: {
+        ...oneProcess,
+        verify: 1,
+        onMismatch: ({ key, path }) => void mismatches.push(`${key} is stale at ${path}`),
+      },
     });
     const visit = { method: 'GET', path: 'toys/tux', headers: {}, condition: undefined } as const;
     await session.visit(visit);

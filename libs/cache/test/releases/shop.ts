@@ -4,7 +4,15 @@ import { Controller, Get, Req, UseInterceptors, type INestApplication, type Modu
 import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 
-import { Cached, CacheInterceptor, CoherentCache, CoherentCacheModule, type CachedOptions } from '../../src/index.js';
+import {
+  Cached,
+  CacheInterceptor,
+  CoherentCache,
+  CoherentCacheModule,
+  type CachedOptions,
+  type OwnDataCacheOptions,
+} from '../../src/index.js';
+import { oneProcess } from '../differential/one-process.js';
 import type { Session } from './session.js';
 
 export interface ShopRequest {
@@ -13,7 +21,7 @@ export interface ShopRequest {
 }
 
 export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers' | 'controllers'> {
-  readonly module?: Parameters<typeof CoherentCacheModule.forRoot>[0];
+  readonly module?: OwnDataCacheOptions;
   readonly adapter?: AbstractHttpAdapter;
   readonly cached?: CachedOptions;
   /** Whether a global guard logs users in. The default is true. */
@@ -47,7 +55,7 @@ export async function openShop(session: Session, options: ShopOptions = {}): Pro
   const read = async (request: ShopRequest): Promise<unknown> =>
     options.read ? options.read(shop, request) : { price: shop.price, user: request.user };
 
-  const cacheModule = CoherentCacheModule.forRoot({ isGlobal: true, ...options.module });
+  const cacheModule = CoherentCacheModule.forRoot({ isGlobal: true, ...(options.module ?? oneProcess) });
   const root = {
     module: class Root {},
     imports: [cacheModule, ...imports],
@@ -70,7 +78,7 @@ export async function openShop(session: Session, options: ShopOptions = {}): Pro
     });
   const shop: Shop = { app, cache: app.get(CoherentCache), price: 10 };
   await app.listen(0, '127.0.0.1');
-  if (options.module !== undefined && 'instances' in options.module) {
+  if (typeof options.module?.instances === 'object') {
     // The scripts share a database, so the first write waits for the leases that an earlier script's leader granted.
     await untilCaching(app);
     await shop.cache.mutate('unused/key', () => undefined);

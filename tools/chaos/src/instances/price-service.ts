@@ -38,7 +38,7 @@ export async function servePrices(controllers: ModuleMetadata['controllers'] = [
   @Module({
     imports:
       ENGINE === 'none'
-        ? [CoherentCacheModule.forRoot()]
+        ? [CoherentCacheModule.forRoot({ instances: 'one' })]
         : [LeaderModule.forRoot(group), CoherentCacheModule.forRoot({ instances })],
     controllers: [ToysController, ...controllers],
     providers: [{ provide: PriceTable, useValue: new PriceTable(DATABASE_URL) }],
