@@ -1,8 +1,9 @@
 import { EventEmitter } from 'node:events';
+import { inspect } from 'node:util';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { copyOf, UncopyableError } from './copy.js';
+import { copyOf as firstCopyOf, UncopyableError } from './copy.js';
 import { Payload } from './payload.js';
 
 class Toy {
@@ -27,18 +28,23 @@ class Stocked {
   }
 }
 
-describe('copyOf, the deep copy of a cached value', () => {
+const hitOn = <T>(stored: T): T => firstCopyOf(stored, { isOfCopy: true });
+
+describe.each([
+  { which: 'the stored copy', copyOf: firstCopyOf },
+  { which: "a hit's copy", copyOf: <T>(value: T): T => hitOn(firstCopyOf(value)) },
+])('$which of a cached value', ({ copyOf }) => {
   it("copies a small Buffer without retaining Node's shared buffer pool", () => {
     const small = copyOf({ photo: Buffer.from('a few bytes') }).photo;
     expect(small.toString()).toBe('a few bytes');
     expect(small.buffer.byteLength).toBe(small.length);
   });
 
-  it('preserves the class and the further properties of an array, also in a copy of the copy', () => {
+  it('preserves the class and the further properties of an array', () => {
     class Rows extends Array<string> {}
     const original = Object.assign(Rows.from(['tux']), { page: { total: 42 } });
 
-    const copy = copyOf(copyOf(original), { isOfCopy: true });
+    const copy = copyOf(original);
     original.page.total = 0;
 
     expect([copy instanceof Rows, [...copy], copy.page]).toEqual([true, ['tux'], { total: 42 }]);
@@ -53,7 +59,7 @@ describe('copyOf, the deep copy of a cached value', () => {
     }
     const original = Object.defineProperty(Result.from(['tux']), 'connection', { value: new EventEmitter() });
 
-    const copy = copyOf(copyOf(original), { isOfCopy: true }) as Result;
+    const copy = copyOf(original) as Result;
 
     expect([[...copy], copy.count, 'connection' in copy]).toEqual([['tux'], 1, false]);
   });
@@ -93,6 +99,24 @@ describe('copyOf, the deep copy of a cached value', () => {
     expect([copy.self === copy, copy === family]).toEqual([true, false]);
   });
 
+  it('preserves a property of a plain object that is not enumerable, but not the state of a driver', () => {
+    const original = Object.defineProperties({}, { hash: { value: 'x' }, response: { value: new EventEmitter() } });
+
+    const copy = copyOf(original);
+
+    expect([Object.getOwnPropertyNames(copy), Reflect.get(copy, 'hash'), Object.keys(copy)]).toEqual([
+      ['hash'],
+      'x',
+      [],
+    ]);
+  });
+
+  it.each([Object.seal, Object.freeze, Object])('copies an instance that holds its own class (%p)', (protect) => {
+    const decimal = protect(Object.assign(new Toy(), { constructor: Toy })) as Toy;
+
+    expect(Object.getOwnPropertyDescriptors(copyOf(decimal))).toEqual(Object.getOwnPropertyDescriptors(decimal));
+  });
+
   it('does not turn an own __proto__ property into the prototype of the copy', () => {
     const copy = copyOf(JSON.parse('{"__proto__":{"isAdmin":true}}') as { isAdmin?: boolean });
 
@@ -124,9 +148,71 @@ describe('copyOf, the deep copy of a cached value', () => {
     { what: 'state in a WeakMap', value: new Stocked() },
     { what: 'accessors', value: Object.defineProperty(new Toy(), 'price', { get: () => 10, enumerable: true }) },
     { what: 'functions', value: Object.assign(new Toy(), { connection: { query: () => undefined } }) },
+    { what: 'the state of an iterator', value: new Set([1]).values() },
+    { what: 'the state of a generator', value: (function* () {})() },
+    { what: 'a hidden toJSON', value: Object.defineProperty({ hash: 'x' }, 'toJSON', { value: () => ({}) }) },
+    { what: 'a toJSON in place of that of Date', value: Object.assign(new Date(0), { toJSON: () => '1970' }) },
     { what: 'an EventEmitter', value: Object.assign(new Toy(), { pool: new EventEmitter() }) },
   ])('throws for an object with $what, which cannot be copied faithfully', ({ value }) => {
     expect(() => copyOf({ value })).toThrow(UncopyableError);
+  });
+});
+
+describe('the copies that hits receive', () => {
+  class Rows extends Array<unknown> {}
+  const symbol = Symbol('held');
+  const holders: Record<string, (held: unknown) => object> = {
+    'an array': (held) => [1, held],
+    'an array with a total': (held) => Object.assign([], { total: held }),
+    'a subclass of Array': (held) => Rows.from([held]),
+    'an object': (held) => ({ id: 1, held }),
+    'an object without a prototype': (held) => Object.assign(Object.create(null) as object, { held }),
+    'a symbol': (held) => ({ [symbol]: held }),
+    'a property named __proto__': (held) => ({ ['__proto__']: held }),
+    'an instance': (held) => Object.assign(new Toy(), { held }),
+    'a frozen instance': (held) => Object.freeze(Object.assign(new Toy(), { held })),
+    'a Map': (held) => new Map([[held, held]]),
+    'a Set': (held) => new Set([held]),
+  };
+
+  function objectsIn(value: unknown, found = new Set<object>()): Set<object> {
+    if (typeof value !== 'object' || value === null || found.has(value)) return found;
+    found.add(value);
+    const items: unknown[] = value instanceof Map || value instanceof Set ? [...value.keys(), ...value.values()] : [];
+    for (const item of [...items, ...Reflect.ownKeys(value).map((name): unknown => Reflect.get(value, name))])
+      objectsIn(item, found);
+    return found;
+  }
+
+  it.each(Object.entries(holders))('have the shape of the original and share no object, inside %s', (_, outer) => {
+    for (const inner of Object.values(holders)) {
+      const shared: unknown[] = [new Date(0), /a/g, new Uint8Array([1]), Buffer.from('a')];
+      const original = outer([inner(shared), inner(shared)]);
+      shared.push(original);
+      const stored = firstCopyOf(original);
+
+      const hits = [hitOn(stored), hitOn(stored)];
+
+      const shapeOf = (value: object): string => inspect(value, { depth: null, showHidden: true });
+      expect(hits.map(shapeOf)).toEqual([shapeOf(stored), shapeOf(stored)]);
+      expect(inspect(stored, { depth: null })).toBe(inspect(original, { depth: null }));
+      const all = [original, stored, ...hits].flatMap((value) => [...objectsIn(value)]);
+      expect([all.length, new Set(all).size]).toEqual(Array(2).fill(4 * objectsIn(original).size));
+    }
+  });
+
+  it('do not inspect the value again', () => {
+    let inspections = 0;
+    class Counted {
+      get [Symbol.toStringTag]() {
+        return String((inspections += 1));
+      }
+    }
+    const stored = firstCopyOf([new Counted()]);
+
+    hitOn(stored);
+
+    expect(inspections).toBe(1);
   });
 });
 
@@ -146,7 +232,7 @@ it('does not copy a class that resembles ObjectId but keeps its ID private', () 
   const id = new ObjectId();
   ids.set(id, 'a'.repeat(24));
 
-  expect(() => copyOf({ id })).toThrow(UncopyableError);
+  expect(() => firstCopyOf({ id })).toThrow(UncopyableError);
 });
 
 it('stores an ObjectId in its smaller JSON form if only the serializer sees it', () => {

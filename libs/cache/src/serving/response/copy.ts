@@ -3,8 +3,8 @@ import { types } from 'node:util';
 
 import { hasSameObjectId, isMongooseDocument, isObjectIdPrototype } from '../../integrations/mongoose.js';
 
-/** The estimated memory of an object (`objectBytes`), and of one property or array element (`slotBytes`). */
-const objectBytes = 56;
+/** The estimated memory of an object with its part of the recipe, and of one property or array element. */
+const objectBytes = 96;
 const slotBytes = 24;
 
 /** Thrown when a copy of a value would differ from the original, or would share state with it. */
@@ -12,37 +12,64 @@ export class UncopyableError extends Error {
   override readonly name = 'UncopyableError';
 }
 
-interface Walk {
-  readonly known: Map<object, object>;
+type Properties = Record<PropertyKey, unknown>;
+type Clone<T = never> = (original: T) => object;
+type Fill = (target: never, contents: never) => unknown;
+
+/** What the first copy of a value has found out, so that further copies need no inspection. Numbers are offsets. */
+interface Recipe {
+  /** The objects of the first copy, starting with the value itself. */
+  readonly objects: object[];
+  /** For each object, the function that makes a shallow copy of it. */
+  readonly clones: Clone[];
+  /** The properties that hold objects, each as three elements: the holder, the name, and the held object. */
+  readonly links: PropertyKey[];
+  /** The contents that an assignment cannot add, such as the entries of a Map. */
+  readonly fills: (readonly [target: number, contents: number, fill: Fill])[];
+}
+
+interface Walk extends Recipe {
+  /** The offset of each original's copy. */
+  readonly known: Map<unknown, number>;
   /**
    * Names the class of the outermost instance that is being copied. A function inside an instance cannot be copied,
    * because it may be bound to the original.
    */
-  within: string | undefined;
+  within?: string | undefined;
   /** Always true inside a Mongoose document, because its copy would not track changes to its arrays for `save`. */
   rejectsObjectIds: boolean;
-  /** Whether the original is itself an unmodified copy. */
-  readonly isOfCopy: boolean;
   bytes: number;
 }
 
+const recipes = new WeakMap<object, Recipe>();
+
+/** The copied arrays that have a class or further properties. */
+export const extendedArrays = new WeakSet<object>();
+
 /**
  * Returns a deep copy that shares no mutable state with the original, so that callers cannot modify a cached value.
- * Prototypes are preserved, so serializers see the same classes as they would without the cache.
+ * Prototypes are preserved, so serializers see the same classes as they would without the cache. Set `isOfCopy` if the
+ * value is itself an unmodified copy, which is then copied several times faster.
  *
  * @throws UncopyableError for an instance that has private state, or its own accessors, functions or event emitters.
  */
-export function copyOf<T>(value: T, options?: Pick<Walk, 'isOfCopy'>): T {
-  return typeof value === 'object' && value !== null ? (measuredCopyOf(value, options).copy as T) : value;
+export function copyOf<T>(value: T, { isOfCopy = false } = {}): T {
+  if (typeof value !== 'object' || value === null) return value;
+  const recipe = isOfCopy ? recipes.get(value) : undefined;
+  return (recipe === undefined ? measuredCopyOf(value).copy : follow(recipe)) as T;
 }
 
 /** Works like `copyOf`, and also estimates the memory of the copy and its JSON together. */
 export function measuredCopyOf(
   value: unknown,
-  { isOfCopy = false, rejectsObjectIds = false } = {},
+  { rejectsObjectIds = false } = {},
 ): { readonly copy: unknown; readonly bytes: number } {
-  const walk: Walk = { known: new Map(), within: undefined, rejectsObjectIds, isOfCopy, bytes: 0 };
-  return { copy: copied(value, walk), bytes: walk.bytes };
+  const walk: Walk = { objects: [], clones: [], links: [], fills: [], known: new Map(), rejectsObjectIds, bytes: 0 };
+  const { objects, clones, links, fills } = walk;
+  if (copied(value, walk) === undefined) return { copy: value, bytes: walk.bytes };
+  // `slice` releases the spare capacity of an array.
+  recipes.set(objects[0] as object, { objects: objects.slice(), clones: clones.slice(), links: links.slice(), fills });
+  return { copy: objects[0], bytes: walk.bytes };
 }
 
 /**
@@ -55,133 +82,179 @@ export function ownBytes(bytes: Uint8Array): Buffer {
   return copy;
 }
 
-function copied(value: unknown, walk: Walk): unknown {
+function follow({ objects, clones, links, fills }: Recipe): unknown {
+  const copies = objects.slice();
+  for (let at = 0; at < copies.length; at++) copies[at] = (clones[at] as Clone)(copies[at] as never);
+  for (let at = 0; at < links.length; at += 3)
+    (copies[links[at] as number] as Properties)[links[at + 1] as PropertyKey] = copies[links[at + 2] as number];
+  for (const [target, contents, fill] of fills) fill(copies[target] as never, copies[contents] as never);
+  return copies[0];
+}
+
+const prototypeOf = Object.getPrototypeOf as (value: object) => object | null;
+/** This is several times faster than `Reflect.ownKeys`. */
+const namesOf = (value: object): PropertyKey[] => [
+  ...Object.getOwnPropertyNames(value),
+  ...Object.getOwnPropertySymbols(value),
+];
+const withPrototypeOf = (original: object, copy: object): object =>
+  Object.setPrototypeOf(copy, prototypeOf(original)) as object;
+
+const clone = {
+  same: (value: object) => value,
+  array: (array: unknown[]) => array.slice(),
+  // `slice` would call the constructor of a subclass.
+  elements: (array: unknown[]) => ([] as unknown[]).concat(array),
+  subclassedArray: (array: unknown[]) => withPrototypeOf(array, ([] as unknown[]).concat(array)),
+  object: (object: object) => ({ ...object }),
+  instance: (instance: object) => withPrototypeOf(instance, { ...instance }),
+  emptyInstance: (instance: object) => Object.create(prototypeOf(instance)) as object,
+  date: (date: Date) => new Date(date.getTime()),
+  regExp: (pattern: RegExp) => new RegExp(pattern),
+  url: (url: URL) => new URL(url.href),
+  map: () => new Map(),
+  set: () => new Set(),
+  bytes: (bytes: ArrayBuffer | NodeJS.TypedArray) => (Buffer.isBuffer(bytes) ? ownBytes(bytes) : bytes.slice(0)),
+};
+
+function fillMap(map: Map<unknown, unknown>, entries: readonly [unknown, unknown][]): void {
+  for (const [key, item] of entries) map.set(key, item);
+}
+
+function fillSet(set: Set<unknown>, items: readonly unknown[]): void {
+  for (const item of items) set.add(item);
+}
+
+/** Returns the offset of the value's copy, or undefined if it needs none. */
+function copied(value: unknown, walk: Walk): number | undefined {
   walk.bytes += typeof value === 'string' ? slotBytes + 2 * value.length : slotBytes;
-  if (typeof value === 'function' && walk.within !== undefined)
+  if (typeof value === 'function' && walk.within !== undefined && !walk.known.has(value))
     throw new UncopyableError(`${walk.within} holds a function`);
-  if (typeof value !== 'object' || value === null) return value;
+  if (typeof value !== 'object' || value === null) return undefined;
+  const prototype = prototypeOf(value);
   const before = walk.known.get(value);
   // A document's `ObjectId` must be rejected even if it has already been copied outside the document.
-  if (before !== undefined && !(walk.rejectsObjectIds && isObjectIdPrototype(Object(Object.getPrototypeOf(value)))))
-    return before;
+  if (before !== undefined && !(walk.rejectsObjectIds && isObjectIdPrototype(Object(prototype)))) return before;
+  const at = walk.objects.length;
+  if (Array.isArray(value)) copyArray(value, prototype, walk);
+  else if (prototype === null || isRoot(prototype)) copyPlainObject(value, prototype, walk);
+  else if (copyNative(value, prototype, walk) === undefined) copyInstance(value, prototype, walk);
+  if (Object.hasOwn(value, 'toJSON') && !Object.hasOwn(walk.objects[at] as object, 'toJSON'))
+    throw new UncopyableError(`${walk.within ?? 'an object'} has a toJSON function that a copy would lack`);
+  return at;
+}
+
+/** Adds a shallow copy of the value, and returns its offset. */
+function add<T>(value: T, how: Clone<T>, walk: Walk, copy = how(value)): number {
   walk.bytes += objectBytes;
-  if (Array.isArray(value)) return copiedArray(value, walk);
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === null || isRoot(prototype)) return copiedProperties(value, prototype, walk);
-  return copiedNative(value, prototype, walk) ?? copiedInstance(value, prototype, walk);
+  walk.known.set(value, walk.objects.length);
+  walk.clones.push(how);
+  return walk.objects.push(copy) - 1;
 }
 
-/** The copied arrays that have a class or further properties. Searching for those on each hit would be slow. */
-export const extendedArrays = new WeakSet<object>();
-
-function copiedArray(value: readonly unknown[], walk: Walk): unknown {
-  const copy: unknown[] = new Array(value.length);
-  walk.known.set(value, copy);
-  for (let index = 0; index < value.length; index++) copy[index] = copied(value[index], walk);
-  if (!walk.isOfCopy || extendedArrays.has(value)) copyArrayExtensions(value, copy, walk);
-  return copy;
+/** Replaces a property of a shallow copy with a deep copy. */
+function link(holder: number, name: PropertyKey, walk: Walk): void {
+  const copy = walk.objects[holder] as Properties;
+  const held = copied(copy[name], walk);
+  if (typeof name === 'string') walk.bytes += name.length;
+  if (held === undefined) return;
+  copy[name] = walk.objects[held];
+  walk.links.push(holder, name, held);
 }
 
-/** Copies what a result set can have besides its rows: a class, and properties such as a total count. */
-function copyArrayExtensions(value: readonly unknown[], copy: unknown[], walk: Walk): void {
+function addContents(target: number, contents: object, fill: Fill, walk: Walk): number {
+  const at = copied(contents, walk) as number;
+  fill(walk.objects[target] as never, walk.objects[at] as never);
+  walk.fills.push([target, at, fill]);
+  return target;
+}
+
+/** A result set can have a class, and properties such as a total count, besides its rows. */
+function copyArray(value: unknown[], prototype: object | null, walk: Walk): void {
   const ownNames = Object.getOwnPropertyNames(value);
   const names = ownNames.slice(ownNames.lastIndexOf('length') + 1);
-  const prototype = Object.getPrototypeOf(value) as object | null;
   const isSubclass = prototype !== null && !isBuiltInBase(prototype);
-  if (isSubclass || names.length > 0) extendedArrays.add(copy);
-  if (isSubclass) {
-    if (!hasPrivateState(prototype)) Object.setPrototypeOf(copy, prototype);
-    else if ('toJSON' in value) throw new UncopyableError(`an instance of ${value.constructor.name} has private state`);
-    // The copy is a plain array with the values of the class's getters. Postgres.js returns such a class.
-    else names.push(...Object.getOwnPropertyNames(prototype).filter((name) => !(name in copy)));
-  }
-  for (const name of names) {
+  const losesClass = isSubclass && hasPrivateState(prototype);
+  if (losesClass && 'toJSON' in value)
+    throw new UncopyableError(`an instance of ${value.constructor.name} has private state`);
+  // The copy is then a plain array with the values of the class's getters. Postgres.js returns such a class.
+  if (losesClass) names.push(...Object.getOwnPropertyNames(prototype).filter((name) => !(name in Array.prototype)));
+  const at =
+    isSubclass && !losesClass
+      ? add(value, clone.subclassedArray, walk)
+      : add(value, names.length > 0 ? clone.elements : clone.array, walk, clone.elements(value));
+  for (let index = 0; index < value.length; index++) link(at, index, walk);
+  if (isSubclass || names.length > 0) extendedArrays.add(walk.objects[at] as object);
+  if (names.length > 0) addProperties(at, value, names, walk);
+}
+
+/** The copy has the values of the object's getters. */
+function copyPlainObject(value: object, prototype: object | null, walk: Walk): void {
+  // The first copy has a spread of its own, because V8 is faster where a spread sees few shapes.
+  const at =
+    prototype === Object.prototype ? add(value, clone.object, walk, { ...value }) : add(value, clone.instance, walk);
+  for (const name of namesOf(value))
+    if (Object.hasOwn(walk.objects[at] as object, name)) link(at, name, walk);
+    else if (typeof name === 'symbol' || !Object.getOwnPropertyDescriptor(value, name)?.get)
+      addProperties(at, value, [name], walk);
+}
+
+function addProperties(target: number, value: object, names: readonly PropertyKey[], walk: Walk): void {
+  const descriptors = names.flatMap((name) => {
     const enumerable = Object.prototype.propertyIsEnumerable.call(value, name);
     const property: unknown = Reflect.get(value, name);
     // Drivers hide their own state in objects that are not enumerable.
-    if (!enumerable && Object(property) === property) continue;
-    Object.defineProperty(copy, name, {
-      value: copied(property, walk),
-      enumerable,
-      configurable: true,
-      writable: true,
-    });
-  }
-}
-
-/** Copies the properties of a plain object that serializers and the spread operator can see. */
-function copiedProperties(value: object, prototype: object | null, walk: Walk): object {
-  const copy = Object.create(prototype) as Record<PropertyKey, unknown>;
-  walk.known.set(value, copy);
-  for (const name of Object.keys(value)) {
-    const property = copied((value as Record<string, unknown>)[name], walk);
-    walk.bytes += name.length;
-    // A plain assignment to `__proto__` would set the prototype of the copy.
-    if (name === '__proto__')
-      Object.defineProperty(copy, name, { value: property, enumerable: true, configurable: true, writable: true });
-    else copy[name] = property;
-  }
-  for (const symbol of Object.getOwnPropertySymbols(value))
-    copy[symbol] = copied((value as Record<symbol, unknown>)[symbol], walk);
-  return copy;
+    if (!enumerable && typeof name === 'string' && Object(property) === property) return [];
+    return [[name, { value: property, enumerable, configurable: true, writable: true }] as const];
+  });
+  addContents(target, Object.fromEntries(descriptors), Object.defineProperties, walk);
 }
 
 /**
  * Copies an instance of a built-in class, or returns undefined. Subclasses of built-in classes are left to
- * `copiedInstance`. Classes are identified by name, because they may come from another realm.
+ * `copyInstance`. Classes are identified by name, because they may come from another realm.
  */
-function copiedNative(value: object, prototype: object, walk: Walk): object | undefined {
-  const remembered = <T extends object>(copy: T): T => (walk.known.set(value, copy), copy);
+function copyNative(value: object, prototype: object, walk: Walk): number | undefined {
   const name = (prototype as { readonly constructor?: { readonly name: string } }).constructor?.name;
-  if (name === 'Date' && types.isDate(value)) return remembered(new Date(value.getTime()));
-  if (name === 'RegExp' && types.isRegExp(value)) return remembered(new RegExp(value));
-  if (name === 'URL' && value instanceof URL) return remembered(new URL(value.href));
-  if (name === 'Map' && types.isMap(value)) {
-    const copy = remembered(new Map<unknown, unknown>());
-    for (const [key, item] of value) copy.set(copied(key, walk), copied(item, walk));
-    return copy;
-  }
-  if (name === 'Set' && types.isSet(value)) {
-    const copy = remembered(new Set<unknown>());
-    for (const item of value) copy.add(copied(item, walk));
-    return copy;
-  }
+  if (name === 'Date' && types.isDate(value)) return add(value, clone.date, walk);
+  if (name === 'RegExp' && types.isRegExp(value)) return add(value, clone.regExp, walk);
+  if (name === 'URL' && value instanceof URL) return add(value, clone.url, walk);
+  if (name === 'Map' && types.isMap(value)) return addContents(add(value, clone.map, walk), [...value], fillMap, walk);
+  if (name === 'Set' && types.isSet(value)) return addContents(add(value, clone.set, walk), [...value], fillSet, walk);
   if (types.isArrayBuffer(value) || types.isTypedArray(value)) {
     walk.bytes += value.byteLength;
-    return remembered(Buffer.isBuffer(value) ? ownBytes(value) : value.slice(0));
+    return add(value, clone.bytes, walk);
   }
   // Temporal objects are immutable, so they need no copy.
   const tag = (value as { readonly [Symbol.toStringTag]?: unknown })[Symbol.toStringTag];
-  return typeof tag === 'string' && tag.startsWith('Temporal.') ? value : undefined;
+  return typeof tag === 'string' && tag.startsWith('Temporal.') ? add(value, clone.same, walk) : undefined;
 }
 
-function copiedInstance(value: object, prototype: object, walk: Walk): object {
+function copyInstance(value: object, prototype: object, walk: Walk): void {
   const { within: outer, rejectsObjectIds } = walk;
   const within = outer ?? `an instance of ${(prototype as { constructor?: { name?: string } }).constructor?.name}`;
   if (value instanceof EventEmitter) throw new UncopyableError(`${within} is or holds an event emitter`);
   const seemsPrivate = hasPrivateState(prototype);
   if (seemsPrivate && (rejectsObjectIds || !isObjectIdPrototype(prototype)))
     throw new UncopyableError(`${within} has private state`);
-  const copy = Object.create(prototype) as Record<PropertyKey, unknown>;
-  walk.known.set(value, copy);
   walk.within = within;
   walk.rejectsObjectIds ||= isMongooseDocument(value);
-  for (const name of Reflect.ownKeys(value)) {
+  const names = namesOf(value);
+  let isOrdinary = true;
+  for (const name of names) {
     const property = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
     if (!('value' in property)) throw new UncopyableError(`${within} has the accessor ${String(name)}`);
-    // Do not copy an own `constructor` property: decimal.js, which Prisma uses, stores its class there.
-    if (name !== 'constructor') property.value = copied(property.value, walk);
-    // Assignment is several times faster than `defineProperty`, and equivalent unless the prototype has a setter or a
-    // read-only property of that name.
-    if (property.enumerable && property.writable && property.configurable && !(name in prototype))
-      copy[name] = property.value;
-    else Object.defineProperty(copy, name, property);
+    // This function is bound to nothing: decimal.js, which Prisma uses, stores its class in each instance.
+    if (name === 'constructor' && typeof property.value === 'function') walk.known.set(property.value, 0);
+    isOrdinary &&= property.enumerable === true && property.writable === true && property.configurable === true;
   }
-  if (seemsPrivate && !walk.isOfCopy && !hasSameObjectId(value, copy))
+  const at = add(value, isOrdinary ? clone.instance : clone.emptyInstance, walk);
+  if (isOrdinary) for (const name of names) link(at, name, walk);
+  else addContents(at, Object.getOwnPropertyDescriptors(value), Object.defineProperties, walk);
+  if (seemsPrivate && !hasSameObjectId(value, walk.objects[at] as object))
     throw new UncopyableError(`${within} has private state`);
   walk.within = outer;
   walk.rejectsObjectIds = rejectsObjectIds;
-  return copy;
 }
 
 const privateStateByPrototype = new WeakMap<object, boolean>();
@@ -195,10 +268,11 @@ const privateNames = /\.#[\p{ID_Start}$_]|_classPrivate|_class_private|__private
 function hasPrivateState(prototype: object): boolean {
   const known = privateStateByPrototype.get(prototype);
   if (known !== undefined) return known;
-  const constructor: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  // A built-in iterator has no constructor.
+  const code = ['constructor', 'next'].map((name): unknown => Object.getOwnPropertyDescriptor(prototype, name)?.value);
   const parent = Object.getPrototypeOf(prototype) as object | null;
   const found =
-    (typeof constructor === 'function' && privateNames.test(Function.prototype.toString.call(constructor))) ||
+    code.some((each) => typeof each === 'function' && privateNames.test(Function.prototype.toString.call(each))) ||
     (parent !== null && !isBuiltInBase(parent) && hasPrivateState(parent));
   privateStateByPrototype.set(prototype, found);
   return found;
