@@ -2,7 +2,6 @@ import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 
-import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
 import * as cache from '@quorumkit/cache';
 import { platforms, schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
@@ -166,38 +165,14 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('seen')).isHit).toBe(true);
   });
 
-  it("hides a route's cached response from get() and has() of the Keyv adapter, but lets mutate() invalidate it", async () => {
+  it("hides a route's cached response from get(), but lets mutate() invalidate it", async () => {
     const { cache, get, warm } = await bed.start();
-    const manager = createCoherentKeyv(cache);
-    await manager.set('codes/1', 'abc');
     await warm('price');
 
-    const read = [await manager.get('price/index'), await manager.has('price/index'), await manager.get('codes/1')];
+    const read = cache.get('price/index');
     await cache.mutate('price/index', () => undefined);
 
-    expect([...read, (await get('price')).isHit]).toEqual([undefined, false, 'abc', false]);
-  });
-
-  it("lets set() of the Keyv adapter remove a route's response, and store under any key", async () => {
-    const { cache, get, warm } = await bed.start();
-    const manager = createCoherentKeyv(cache);
-    await warm('price');
-
-    for (const key of ['price/index', 'codes:1']) await manager.set(key, 12);
-
-    expect([(await get('price')).isHit, await manager.get('codes:1')]).toEqual([false, 12]);
-  });
-
-  it('warns of a handler that uses a value from set(), unless it has ttlMs, and ignores a guard that uses one', async () => {
-    const handler = (): Promise<unknown> => manager.get('codes/1');
-    const routes = { code: handler, accepted: { handler, ttlMs: 60_000 } };
-    const { cache, get, warm } = await bed.start({ routes, guard: handler });
-    const manager = createCoherentKeyv(cache);
-    await manager.set('codes/1', 'abc');
-
-    expect([await warm('price'), await warm('accepted')]).toEqual([10, 'abc']);
-    expect((await get('code')).cacheStatus).toContain('detail=uncacheable');
-    expect(bed.logged(/is not cached/)).toEqual([expect.stringMatching(/Shop\.code .*CACHE_MANAGER/)]);
+    expect([read, (await get('price')).isHit]).toEqual([undefined, false]);
   });
 
   it('compares a route with a fresh load although its request has opened a transaction', async () => {

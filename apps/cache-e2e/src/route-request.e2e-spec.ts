@@ -7,7 +7,6 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
-import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
 import { platforms, TestBed, until } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
@@ -62,19 +61,6 @@ const price = 'select price from toys where id = 1';
 
     expect((await instance.get('rate')).cacheStatus).toContain('fwd=stale');
     expect((await instance.get('clock')).cacheStatus).toContain('detail=uncacheable');
-  });
-
-  it("cannot name the entry of the bridge's value, which del removes even if its key has a line break", async () => {
-    const instance = await bed.start();
-    await instance.warm('price');
-    const keyv = createCoherentKeyv(instance.cache);
-
-    for (const key of ['toys/tux', 'toys/fox\nnet']) {
-      await keyv.set(key, 'from set');
-      expect([await instance.cache.wrap(`${key}\nset`, () => 'own'), await keyv.get(key)]).toEqual(['own', 'from set']);
-      await keyv.delete(key);
-      expect(await keyv.get(key)).toBeUndefined();
-    }
   });
 
   it('does not store the headers of a stale response with the entry that its background load produces', async () => {

@@ -41,14 +41,14 @@ export function describeBridge(
     const rate = { value: 19, load: 1 };
     expect(JSON.parse(seen)).toEqual({
       wrap: [rate, rate],
-      mutate: [10, null],
+      invalidate: [10, null],
       severalKeys: { stored: [0, 1, 2], remaining: [null, 1, 2], cleared: [null, null, null] },
       iterator: [['any text', 1]],
       keepsDates: true,
       ttlHours: 2,
-      slowSetAfterDel: 'new',
+      slowSet: 'new',
       refresh: ['old', 'old', 'new'],
-      slowRefreshAfterDel: null,
+      slowRefresh: null,
     });
   });
 }
@@ -56,7 +56,7 @@ export function describeBridge(
 /** Tests cached routes with the libraries that translate them, trace them or load their data. */
 export function describeRouteLibraries(place: Place): void {
   let languages: Observations<
-    Record<'cookie' | 'query' | 'wrapped' | 'get', unknown> & { profiles: Record<'cached' | 'uncached', string[]> }
+    Record<'cookie' | 'query' | 'wrapped', unknown> & { profiles: Record<'cached' | 'uncached', string[]> }
   >;
   let traces: Observations<unknown>;
   let documents: Observations<unknown>;
@@ -93,7 +93,6 @@ export function describeRouteLibraries(place: Place): void {
         cookie: responses,
         query: responses,
         wrapped: responses,
-        get: ['Drachen', 'cerf-volant', 'miss', 'miss'],
       });
       expect(profiles?.cached).toEqual(profiles?.uncached);
       expect(profiles?.cached).toEqual(expect.arrayContaining(['de Drachen', 'fr cerf-volant']));
@@ -102,7 +101,6 @@ export function describeRouteLibraries(place: Place): void {
     it.each(['8', '9'])('caches the plain results of Mongoose %s on a traced route, but no documents', (version) => {
       expect(documents[version]?.[platform]).toEqual({
         cached: ['lean', 'toObject', 'dto'],
-        outlivesSet: { ofSameId: true, ofOtherId: false },
       });
     });
 

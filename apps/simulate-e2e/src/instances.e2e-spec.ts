@@ -9,7 +9,7 @@ describe('the simulation of caches on several instances of one application', () 
     },
   );
 
-  it('finds none in 60 schedules with cache-aside code and nested loads', async () => {
-    expect(await runTool('instances --bridge --seed 1 --schedules 60'.split(' '))).toMatchObject({ exitCode: 0 });
+  it('finds none in 60 schedules with nested loads', async () => {
+    expect(await runTool('instances --nested --seed 1 --schedules 60'.split(' '))).toMatchObject({ exitCode: 0 });
   });
 });

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { currentRelease, Fleet, type Application, type Member, type Release } from '@toystore/simulate/instances/fleet';
-import type { WritePath } from '@toystore/simulate/instances/plan';
-import { readStock, startTask, writeStock } from '@toystore/simulate/instances/stock-access';
+import { startTask } from '@toystore/simulate/instances/stock-access';
 import { inWorkspace } from '@toystore/simulate/workspace';
 import { World } from '@toystore/simulate/world/world';
 
 const folder = mkdtempSync(join(tmpdir(), 'toystore-release-'));
 let oldRelease: Release;
+let oldBridge: (cache: Application['cache']) => { set(key: string, value: number): Promise<unknown> };
 
 beforeAll(async () => void (oldRelease = await installOldRelease()));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,17 +19,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe.each(['old old old', 'old old new', 'old new new', 'new old old', 'new new old'])(
   'instances of release 0.10.0 and of this release (%s, the first leads)',
   (releases) => {
-    it.each(['set', 'get, then set', 'del', 'mutate'] as const)(
-      'have no stale value after %s on any of them',
-      async (path) => {
-        expect(await staleReads(releases, path)).toEqual([]);
-      },
-    );
+    it('have no stale value after mutate on any of them, or after a set on 0.10.0', async () => {
+      expect(await staleReads(releases)).toEqual([]);
+    });
   },
 );
 
-/** Lets each instance write after each order of cache-aside reads, and describes the writer of each stale read. */
-async function staleReads(releases: string, path: WritePath): Promise<string[]> {
+/** Lets each instance write after each order of reads, and describes the writer of each stale read. */
+async function staleReads(releases: string): Promise<string[]> {
   const world = new World(1);
   const starts = releases.split(' ').map((release) => (release === 'old' ? oldRelease : currentRelease));
   const fleet = new Fleet(world, { instances: ['serves', 'serves', 'serves'] }, starts);
@@ -46,26 +43,18 @@ async function staleReads(releases: string, path: WritePath): Promise<string[]> 
   await world.runUntil(10_000);
 
   const stale: string[] = [];
-  for (const writer of '012')
-    for (const earlierReaders of ['0', '1', '2', '012', '120', '201']) {
-      let quantity = 1;
-      const toy = `${writer} writes after reads on ${earlierReaders}`;
-      const access = {
-        toy,
-        query: async () => quantity,
-        render: async (read: number) => read,
-        update: async () => ++quantity,
-      };
-      for (const reader of earlierReaders)
-        await on(reader, (application) => readStock(application, 'cache-aside', access));
-      const { followsMiss } = await on(writer, (application) => writeStock(application, path, access));
-      // These reads do not call `set`, which could remove a stale copy before the next instance is checked.
-      for (const reader of '012') {
-        const read = await on(reader, async ({ bridge }) => (await bridge.get(`stock/${toy}`)) ?? quantity);
-        if (read !== quantity)
-          stale.push(`${releases.split(' ')[Number(writer)]} writer ${followsMiss ? 'after' : 'without'} a miss`);
+  for (const [writer, release] of releases.split(' ').entries())
+    for (const write of release === 'old' ? ['mutate', 'set'] : ['mutate'])
+      for (const earlierReaders of ['0', '1', '2', '012', '120', '201']) {
+        let quantity = 1;
+        const key = `stock/${write} on ${writer} after reads on ${earlierReaders}`;
+        const read = (reader: string) => on(reader, ({ cache }) => cache.wrap(key, () => quantity));
+        for (const reader of earlierReaders) await read(reader);
+        await on(String(writer), ({ cache }) =>
+          write === 'set' ? oldBridge(cache).set(key, ++quantity) : cache.mutate(key, () => ++quantity),
+        );
+        for (const reader of '012') if ((await read(reader)) !== quantity) stale.push(key);
       }
-    }
   fleet.stop();
   return stale;
 }
@@ -77,7 +66,7 @@ async function installOldRelease(): Promise<Release> {
   execFileSync('tar', ['-xzf', inWorkspace('apps/store-e2e/fixtures/release-12.tar.gz'), '-C', release]);
   symlinkSync(inWorkspace('node_modules'), join(folder, 'node_modules'));
   const load = (file: string) => import(pathToFileURL(join(release, 'node_modules/@quorumkit/cache/dist', file)).href);
-  const { createCoherentKeyv } = await load('cache-manager/index.js');
+  oldBridge = (await load('cache-manager/index.js')).createCoherentKeyv;
   const { CacheInstance } = await load('instances/cache-instance.js');
   const { parseInstanceOptions } = await load('instances/instance-options.js');
   const { isCall } = await load('instances/messages.js');
@@ -97,6 +86,6 @@ async function installOldRelease(): Promise<Release> {
       return handleCall(term, call);
     };
     instance.start();
-    return { cache, instance, bridge: createCoherentKeyv(cache) };
+    return { cache, instance };
   };
 }

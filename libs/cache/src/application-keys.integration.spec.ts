@@ -3,20 +3,20 @@ import 'reflect-metadata';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { Controller, Get, UseInterceptors } from '@nestjs/common';
 import { ExpressAdapter } from '@nestjs/platform-express';
-import { createCache, type Cache } from 'cache-manager';
+import { createCache } from 'cache-manager';
 import fc from 'fast-check';
 
 import { acrossTwo, inOneProcess, request, stopInstances } from '../test/caches-in-memory.js';
 import { routeApplication } from '../test/route-application.js';
 import { coherentCacheManagerOptions } from './cache-manager/index.js';
-import { listedKeyOf, setVariantOf, storedKeyOf } from './core/stored-key.js';
+import { listedKeyOf, storedKeyOf } from './core/stored-key.js';
 import { Cached, CacheInterceptor, createRawFastPath, versioned, type CacheKey, type CoherentCache } from './index.js';
 import { createTestingCache } from './testing/coherent-cache-testing.module.js';
 import { createGate } from './testing/gate.js';
 import { ManualScheduler } from './testing/manual-scheduler.js';
 
 const managerOf = (cache: CoherentCache) => createCache(coherentCacheManagerOptions(cache));
-const fragment = fc.constantFrom('\n', '\t', '\n\t', '\nset', '\nliteral', '\nroute=1', '%0a', 'c');
+const fragment = fc.constantFrom('\n', '\t', '\n\t', '\nliteral', '\nroute=1', '%0a', 'c');
 const suffix = fc.string({ unit: fragment, maxLength: 4 });
 afterEach(stopInstances);
 
@@ -43,9 +43,8 @@ describe('a key that imitates an internal entry', () => {
 
   async function open() {
     const { cache, get } = await start({ controllers: [Users] });
-    const manager = managerOf(cache);
     const readAll = async () => {
-      const bodies = [JSON.stringify(await manager.wrap('user:7', () => secret))];
+      const bodies: string[] = [];
       for (const path of ['me', 'path', 'keyed'])
         for (const headers of [{}, { 'x-tenant': 'north' }, { host: 'other' }] as Record<string, string>[])
           bodies.push((await get(`/users/${path}`, headers)).body);
@@ -54,8 +53,8 @@ describe('a key that imitates an internal entry', () => {
     await readAll();
     const { values, privates } = cache.runtime.state;
     const stored = [...values.entries(), ...privates.entries()].map(([key]) => key);
-    expect(stored).toHaveLength(10);
-    return { cache, manager, get, readAll, stored };
+    expect(stored).toHaveLength(9);
+    return { cache, get, readAll, stored };
   }
 
   type Use = (key: CacheKey, shop: Awaited<ReturnType<typeof open>>) => unknown;
@@ -76,15 +75,6 @@ describe('a key that imitates an internal entry', () => {
       const incoming = { method: 'GET', url: '/raw/1', headers: { host: cache.runtime.firstHost } };
       return serve(incoming as never, { writeHead: () => undefined, end: () => undefined } as never) && secret;
     },
-    "cache-manager's get": (key, { manager }) => manager.get(key),
-    "cache-manager's mget": (key, { manager }) => manager.mget([key]),
-    "cache-manager's ttl": async (key, { manager }) => (await manager.ttl(key)) && secret,
-    "cache-manager's wrap": (key, { manager }) => manager.wrap(key, () => planted),
-    "cache-manager's set": (key, { manager }) => manager.set(key, planted),
-    "cache-manager's mset": (key, { manager }) => manager.mset([{ key, value: planted }]),
-    "cache-manager's del": (key, { manager }) => manager.del(key),
-    "cache-manager's mdel": (key, { manager }) => manager.mdel([key]),
-    "Keyv's has": async (key, { manager }) => (await manager.stores[0]?.has(key)) && secret,
   };
 
   it.each(Object.entries(uses))('neither reads nor replaces it through %s', async (_, use) => {
@@ -108,28 +98,34 @@ describe('a key that imitates an internal entry', () => {
     );
   });
 
-  it.each<[string, (key: CacheKey, cache: CoherentCache, manager: Cache) => unknown]>([
-    ['invalidate', (key, cache) => cache.invalidate(key)],
-    ['del', (key, _, manager) => manager.del(key)],
-  ])('works in explain and %s if the cache has listed it', async (_, remove) => {
-    const { cache, manager, readAll } = await open();
+  it('works in explain and invalidate if the cache has listed it', async () => {
+    const { cache, readAll } = await open();
 
-    for (const key of cache.stats().keys.filter((each) => each.startsWith('users/'))) {
+    for (const key of cache.stats().keys) {
       await readAll();
       expect(cache.explain(key)).toMatchObject({ key, wouldServe: 'hit' });
-      await remove(key, cache, manager);
+      cache.invalidate(key);
       expect(cache.stats().keys).not.toContain(key);
     }
-    expect(cache.explain('~keyv/user:7').wouldServe).toBe('hit');
   });
 
-  it('is listed as it was given, and never names the variant for set', () => {
+  it('keeps the entries of the bridge and of wrap apart', async () => {
+    const cache = createTestingCache();
+    const [manager, version] = [managerOf(cache), { epoch: 1, sequence: 1 }];
+    await manager.set('user:7', versioned(secret, version));
+    await cache.wrap('~keyv/user:7', () => versioned(planted, version));
+
+    const found = await manager.mget(['user:7', '~keyv/user:7', '~keyv/user:7\nliteral']);
+
+    expect([...found, cache.get('~keyv/user:7')]).toEqual([secret, undefined, undefined, planted]);
+  });
+
+  it('is listed as it was given', () => {
     const key = fc.tuple(fc.constantFrom('a/b', '~keyv/b'), suffix).map((parts) => parts.join('') as CacheKey);
 
     fc.assert(
       fc.property(key, (given) => {
         expect(listedKeyOf(storedKeyOf(given))).toBe(given);
-        expect(storedKeyOf(`${given}\nset`)).not.toBe(setVariantOf(storedKeyOf(given)));
       }),
     );
   });
@@ -146,15 +142,13 @@ describe.each(['a/b\nc', 'a/B\n\tc\nroute=1', 'a/b'.padEnd(512, '\n')] as CacheK
         return started;
       }
 
-      it('is shared by wrap and the bridge, and outlives a set of an equal value or of a longer key', async () => {
+      it('is listed, and outlives the invalidation of a longer key', async () => {
         const { reader, writer } = await start();
         await reader.wrap(key, () => 10);
 
-        await managerOf(writer).set(key, 10);
-        await managerOf(writer).set(`${key}\nd`, 12);
+        await writer.mutate(`${key.slice(0, 500)}\nd`, () => undefined);
 
-        expect([reader.get(key), await managerOf(reader).get(key), writer.get(key)]).toEqual([10, 10, 10]);
-        expect([reader.stats().keys.includes(key), reader.explain(key).wouldServe]).toEqual([true, 'hit']);
+        expect([reader.get(key), reader.stats().keys, reader.explain(key).wouldServe]).toEqual([10, [key], 'hit']);
       });
 
       it.each([
@@ -165,7 +159,7 @@ describe.each(['a/b\nc', 'a/B\n\tc\nroute=1', 'a/b'.padEnd(512, '\n')] as CacheK
         const { reader, writer } = await start();
         const gate = createGate();
         await reader.wrap(key, () => 10);
-        await managerOf(writer).del(target);
+        await writer.mutate(target, () => undefined);
         const loading = reader.wrap(key, () => gate.passed.then(() => 11));
 
         await writer.mutate(target, () => undefined);
@@ -173,6 +167,14 @@ describe.each(['a/b\nc', 'a/B\n\tc\nroute=1', 'a/b'.padEnd(512, '\n')] as CacheK
 
         expect([await loading, reader.get(key)]).toEqual([11, undefined]);
       });
+    });
+
+    it('is shared by wrap and the bridge', async () => {
+      const cache = createTestingCache();
+
+      await cache.wrap(key, () => versioned(10, { epoch: 1, sequence: 1 }));
+
+      expect(await managerOf(cache).get(key)).toBe(10);
     });
 
     it("stores no value from before the owner's invalidation", async () => {

@@ -9,8 +9,6 @@ import { modes } from '../test/oracle/modes.js';
 import { runOracle } from '../test/oracle/oracle.js';
 
 const seed = Number(process.env['CACHE_ORACLE_SEED'] ?? 1);
-const extent = process.env['CACHE_ORACLE'] ?? 'sample';
-const isComplete = extent === 'all';
 
 for (const mode of namesOf(modes))
   (mode !== 'followPostgres' || hasPostgres ? describe : describe.skip)(`a cache in the mode ${mode}`, () => {
@@ -24,11 +22,11 @@ for (const mode of namesOf(modes))
     it.each([...platforms])(
       'on %s serves a value only to a caller with the same inputs, and only while nothing that its load read has changed',
       async (platform) => {
-        const results = await runOracle({ mode, platform, seed, isComplete, databaseUrl: server?.url ?? '' });
+        const results = await runOracle({ mode, platform, seed, databaseUrl: server?.url ?? '' });
 
         const failures = results.filter((violations) => violations.length > 0);
         const summary = `${failures.length} of ${results.length} combinations failed.`;
-        const replay = `Replay: CACHE_ORACLE=${extent} CACHE_ORACLE_SEED=${seed} npx jest libs/cache/src/oracle -t '${mode} on ${platform}'`;
+        const replay = `Replay: CACHE_ORACLE_SEED=${seed} npx jest libs/cache/src/oracle -t '${mode} on ${platform}'`;
         if (failures.length > 0) throw new Error([summary, replay, ...failures.flat().sort()].join('\n'));
         expect(results.length).toBeGreaterThan(50);
       },

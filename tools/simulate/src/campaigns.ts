@@ -3,8 +3,8 @@ import { moduleMutants } from './cache/modules/module-mutants.js';
 import { cacheGuarantees, moduleGuarantees } from './cache/guarantees.js';
 import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
-import { bridgeMutants } from './instances/bridge-mutants.js';
 import { instanceMutants } from './instances/mutants.js';
+import { nestedLoadMutants } from './instances/nested-load-mutants.js';
 import { instanceGuarantees } from './instances/guarantees.js';
 import { jobMutants } from './jobs/job-mutants.js';
 import { jobGuarantees } from './jobs/guarantees.js';
@@ -95,9 +95,9 @@ export const campaigns: readonly Campaign[] = [
     description: 'The caches of several instances of one application that share a database.',
     world: 'virtual',
     faults: 'crashes around the commit, leader changes, partitions, pauses, delayed messages, lasting slowness',
-    shoppers: 'read, write, roll back, nest writes and loads, and use cache-aside code',
+    shoppers: 'read, write, roll back, and nest writes and loads',
     guarantees: instanceGuarantees,
-    mutants: [...instanceMutants, ...bridgeMutants],
+    mutants: [...instanceMutants, ...nestedLoadMutants],
     simulation: async () => (await import('./instances/simulation.js')).simulation,
   },
 ];

@@ -2,9 +2,13 @@ import 'reflect-metadata';
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CACHE_MANAGER, CacheModule, type Cache } from '@nestjs/cache-manager';
+import type { DynamicModule } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 
+import { acrossInstances } from '../leader/across-instances.js';
 import { CoherentCacheModule } from '../module/coherent-cache.module.js';
+import { followPostgres } from '../postgres/follow-postgres.js';
+import type { OwnDataCacheOptions } from '../serving/cache-options.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
 import { CoherentCacheTestingModule, createTestingCache } from '../testing/coherent-cache-testing.module.js';
@@ -133,38 +137,32 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
   );
 });
 
-describe("Nest's CACHE_MANAGER backed by a CoherentCache of the process’s own data", () => {
-  let manager: Cache;
-  let cache: CoherentCache;
-
-  beforeEach(async () => {
-    const cacheModule = CoherentCacheModule.forRoot({ instances: 'one', metrics: false, isGlobal: true });
-    const module = await Test.createTestingModule({
-      imports: [
-        cacheModule,
-        CacheModule.registerAsync({ inject: [CoherentCache], useFactory: coherentCacheManagerOptions }),
-      ],
+describe.each<[string, OwnDataCacheOptions]>([
+  ['in one process', { instances: 'one' }],
+  ['across instances', { instances: acrossInstances() }],
+  ['in PostgreSQL', { database: followPostgres('postgres://127.0.0.1:9/unused', { tables: 'all' }) }],
+])("a cache of the application's own data %s", (_, mode) => {
+  const compile = (cacheManager: DynamicModule) =>
+    Test.createTestingModule({
+      imports: [CoherentCacheModule.forRoot({ ...mode, metrics: false, isGlobal: true }), cacheManager],
     }).compile();
-    cache = module.get(CoherentCache);
-    manager = module.get<Cache>(CACHE_MANAGER);
+
+  it('does not start with the bridge', async () => {
+    const bridge = CacheModule.registerAsync({ inject: [CoherentCache], useFactory: coherentCacheManagerOptions });
+
+    await expect(compile(bridge)).rejects.toMatchObject({
+      name: 'CacheOptionsError',
+      message: expect.stringContaining('CoherentCache.wrap'),
+    });
   });
 
-  it('stores a value for its TTL, or until it is invalidated', async () => {
-    await manager.set('products/tux', { name: 'tux' }, 5_000);
-    await manager.set('products/fox', { name: 'fox' });
+  it('leaves the state in a stock CacheModule alone', async () => {
+    const module = await compile(CacheModule.register());
+    await module.get<Cache>(CACHE_MANAGER).set('revoked/abc', true);
 
-    const lifetimeMs = ['products/tux', 'products/fox'].map(
-      (key) => cache.explain(key as 'products/tux').freshForMs ?? 0,
-    );
-    expect(lifetimeMs.map((ms) => Math.ceil(ms / 5_000) * 5_000)).toEqual([5_000, 60_000]);
-    cache.invalidate('products/tux');
-    expect(await manager.mget(['products/tux', 'products/fox'])).toEqual([undefined, { name: 'fox' }]);
-  });
+    module.get(CoherentCache).clear();
 
-  it('returns the plain value, without a version wrapper, from `wrap` on a miss and on a hit', async () => {
-    const read = () => manager.wrap('products/tux', async () => ({ name: 'tux' }));
-
-    expect([await read(), await read()]).toEqual([{ name: 'tux' }, { name: 'tux' }]);
+    expect(await module.get<Cache>(CACHE_MANAGER).get('revoked/abc')).toBe(true);
   });
 });
 

@@ -1,5 +1,6 @@
 import type { Keyv } from 'keyv';
 
+import { CacheOptionsError } from '../calls/options-error.js';
 import { createKeyv5 } from '../integrations/keyv-5.js';
 import { createKeyv6 } from '../integrations/keyv-6.js';
 import { keyvVersionOf } from '../integrations/keyv-version.js';
@@ -14,6 +15,12 @@ export type KeyvClass = typeof Keyv;
  * input that could never be stored. By default, Keyv would swallow that error.
  */
 export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache, options?: CoherentKeyvOptions): Keyv {
+  if (cache.runtime.config.subscription === undefined)
+    throw new CacheOptionsError('The bridge to cache-manager', [
+      "the cache has no origin, so it holds the application's own data, for which get and set cannot keep values fresh. " +
+        'Read that data with CoherentCache.wrap, and write it with mutate. ' +
+        'Keep state, such as sessions or revoked tokens, in a CacheModule with its own store',
+    ]);
   const create = keyvVersionOf(KeyvOfApplication) === 5 ? createKeyv5 : createKeyv6;
   const store = new CoherentKeyvStore(cache, options);
   const keyv = create(KeyvOfApplication, store);
@@ -21,7 +28,7 @@ export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache,
   // cache-manager requests the raw entry only for `wrap` and `ttl`.
   keyv.get = ((key: string, options?: { readonly raw?: boolean }) =>
     options?.raw === true && !Array.isArray(key)
-      ? store.forWrap(key, () => get(key, options))
+      ? store.forWrap(() => get(key, options))
       : get(key, options)) as Keyv['get'];
   cache.runtime.advice.bridgeCreated();
   return keyv;

@@ -1,13 +1,10 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { createCache } from 'cache-manager';
 
 import { variantOf } from '../core/cache-key.js';
-import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { loadedFrom, versioned } from '../serving/loaded.js';
+import { versioned } from '../serving/loaded.js';
 import { createTestingCache } from '../testing/coherent-cache-testing.module.js';
 import { createGate } from '../testing/gate.js';
-import { ManualScheduler } from '../testing/manual-scheduler.js';
-import { acrossTwo, inOneProcess, request, stopInstances } from '../../test/caches-in-memory.js';
 import { coherentCacheManagerOptions } from './cache-manager-options.js';
 import { entryKeyOf } from './entry-key.js';
 
@@ -26,47 +23,32 @@ const names = [
   long,
   `${long}y`,
 ];
-afterEach(stopInstances);
 
-function withOwner(scheduler: ManualScheduler) {
-  const cache = createTestingCache({ scheduler });
-  return { reader: cache, writer: cache };
+function start() {
+  const cache = createTestingCache();
+  const value = (price: number) => versioned(price, { epoch: 1, sequence: price });
+  const route = (variant: string, load: () => number | Promise<number>) =>
+    cache.wrap(variantOf(key, variant), async () => value(await load()));
+  return { cache, manager: createCache(coherentCacheManagerOptions(cache)), value, route };
 }
 
-async function start(caches: typeof inOneProcess) {
-  const time = new ManualScheduler();
-  const { reader, writer: cache } = caches(time);
-  await time.advance(100);
-  const value = (price: number) => (caches === withOwner ? versioned(price, { epoch: 1, sequence: price }) : price);
-  const routeOf = (on: CoherentCache) => (variant: string, load: () => number | Promise<number>) =>
-    request(() => on.fetch(variantOf(key, variant), async () => loadedFrom(value(await load()))));
-  const manager = createCache(coherentCacheManagerOptions(cache));
-  return { cache, reader, manager, value, route: routeOf(cache), otherRoute: routeOf(reader) };
-}
-
-describe.each([
-  ['in one process', inOneProcess],
-  ['across instances', acrossTwo],
-  ['with an owner', withOwner],
-])('the keys of CACHE_MANAGER %s', (_, caches) => {
+describe('the keys of CACHE_MANAGER', () => {
   it.each(['set', 'mset', 'a miss and set'])('reach all variants and their loads with %s', async (write) => {
-    const { manager, value, route, otherRoute } = await start(caches);
+    const { manager, value, route } = start();
     const gate = createGate();
     const loading = route('headers=slow', () => gate.passed.then(() => 10));
-    for (const each of [route, otherRoute]) await each('/toys/tux', () => 10);
+    await route('/toys/tux', () => 10);
 
-    await request(async () => {
-      if (write === 'a miss and set') await manager.get(key);
-      await (write === 'mset' ? manager.mset([{ key, value: value(12) }]) : manager.set(key, value(12)));
-    });
+    if (write === 'a miss and set') await manager.get(key);
+    await (write === 'mset' ? manager.mset([{ key, value: value(12) }]) : manager.set(key, value(12)));
     gate.open();
     await loading;
 
-    expect([await otherRoute('/toys/tux', () => 12), await route('headers=slow', () => 12)]).toEqual([12, 12]);
+    expect([await route('/toys/tux', () => 12), await route('headers=slow', () => 12)]).toEqual([12, 12]);
   });
 
   it("keep a route's variants apart and cached if its handler uses the same key", async () => {
-    const { manager, value, route } = await start(caches);
+    const { manager, value, route } = start();
     await route('headers=a', () => 10);
 
     await route(
@@ -78,14 +60,13 @@ describe.each([
   });
 
   it('may be any string', async () => {
-    const { reader, manager, value } = await start(caches);
-    const other = createCache(coherentCacheManagerOptions(reader));
+    const { manager, value } = start();
 
-    for (const [offset, name] of names.entries()) await request(() => manager.set(name, value(offset)));
+    for (const [offset, name] of names.entries()) await manager.set(name, value(offset));
     const found = await manager.mget(names);
     const listed: string[] = [];
     for await (const [name] of manager.stores[0]?.iterator?.(undefined) as AsyncGenerator<[string]>) listed.push(name);
-    await other.mdel(names);
+    await manager.mdel(names);
 
     expect([found, listed]).toEqual([[...names.keys()], names]);
     expect(await manager.mget(names)).toEqual(names.map(() => undefined));
@@ -93,7 +74,7 @@ describe.each([
 });
 
 it("keeps a variant that is newer than the owner's value in a set", async () => {
-  const { manager, value, route } = await start(withOwner);
+  const { manager, value, route } = start();
   await route('headers=a', () => 12);
 
   await manager.set(key, value(10));
@@ -105,13 +86,20 @@ it('encodes keys as the instances of other releases do', () => {
   expect([key, 'toys:red fox'].map(entryKeyOf)).toEqual([key, '~keyv/toys:red%0020fox']);
 });
 
-it('stores no old value after so many other writes that the write of its key is forgotten', async () => {
-  const { cache, manager } = await start(inOneProcess);
-  await manager.get(key);
+it('stores a page whose load misses a key and sets it, until that key is invalidated', async () => {
+  const { cache, manager, value } = start();
 
-  cache.invalidate(key);
-  for (let id = 1; id <= 20_000; id++) cache.invalidate(`toys/${id}`);
-  await manager.set(key, 10);
+  await cache.wrap('pages/tux', async () => (await manager.get(key), manager.set(key, value(10))));
+  const before = cache.get('pages/tux');
+  cache.invalidate(key, { epoch: 1, sequence: 11 });
 
-  expect(cache.get(key)).toBeUndefined();
+  expect([before, cache.get('pages/tux')]).toEqual([10, undefined]);
+});
+
+it('keeps the values of two keys that differ only in letter case', async () => {
+  const { manager, value } = start();
+
+  for (const name of ['links/aB', 'links/Ab']) await manager.set(name, value(10));
+
+  expect(await manager.mget(['links/aB', 'links/Ab'])).toEqual([10, 10]);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createCache } from 'cache-manager';
 
-import { inOneProcess, request } from '../../test/caches-in-memory.js';
+import { versioned } from '../serving/loaded.js';
 import { createTestingCache } from '../testing/coherent-cache-testing.module.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { coherentKeyv, type KeyvClass } from './coherent-keyv.js';
@@ -19,12 +19,13 @@ it("serves hits and skips a stale set with keyv 6, without using Keyv's own read
       return undefined;
     }
   }
-  const { reader: cache } = inOneProcess(new ManualScheduler());
+  const cache = createTestingCache({ scheduler: new ManualScheduler() });
+  const old = versioned(10, { epoch: 1, sequence: 1 });
   const manager = createCache({ stores: [coherentKeyv(Keyv6 as unknown as KeyvClass, cache)] });
 
-  await manager.mset([{ key: 'toys/tux', value: 10, ttl: 5_000 }]);
-  await request(() => manager.wrap('toys/fox', () => cache.invalidate('toys/fox')));
+  await manager.mset([{ key: 'toys/tux', value: old, ttl: 5_000 }]);
+  await manager.wrap('toys/fox', () => (cache.invalidate('toys/fox', { epoch: 1, sequence: 2 }), old));
 
-  expect([await manager.wrap('toys/tux', () => 99), cache.explain('toys/tux').freshForMs]).toEqual([10, 5_000]);
+  expect([await manager.wrap('toys/tux', () => 99), cache.explain('toys/tux').freshForMs]).toEqual([old, 5_000]);
   expect(await manager.mget(['toys/tux', 'toys/fox'])).toEqual([10, undefined]);
 });

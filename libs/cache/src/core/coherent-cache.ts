@@ -231,31 +231,22 @@ export function invalidate<V>(cache: CoherentCacheState<V>, given: CacheKey, ver
   return { applied: dropped > 0 ? 'dropped' : raised ? 'raised' : 'unchanged', flightsOvertaken };
 }
 
-/** What an invalidation leaves in place because it comes from a `set`. */
-export interface Replacement<V> {
-  /** The digest of the new value. Entries that were built from an equal value stay. */
-  readonly digest: string | undefined;
-  readonly keepsLoads: boolean;
-  keeps(key: CacheKey, entry: Entry<V>): boolean;
-}
-
 /**
  * Invalidates a key without a version. It removes the entries regardless of their versions, and prevents loads in
  * flight from storing their results. Returns true if an entry was removed.
  *
- * @param upTo - If it is given, entries of a newer version are kept.
+ * @param olderThan - If it is given, entries of this version or a newer one are kept.
  */
-export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, upTo?: Version, by?: Replacement<V>): boolean {
+export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, olderThan?: Version): boolean {
   const key = canonicalKey(given);
   const coverage = coverageOf(cache, key);
   let held = false;
   for (const covered of coverage.held) {
     const entry = heldUnder(cache, covered);
-    if (entry === undefined || by?.keeps(covered, entry) === true) continue;
-    if (upTo === undefined || compareVersions(entry.version, upTo) <= 0) held = remove(cache, covered);
+    if (entry === undefined) continue;
+    if (olderThan === undefined || compareVersions(entry.version, olderThan) < 0) held = remove(cache, covered);
   }
-  held = removeDependents(cache, key, by?.digest) > 0 || held;
-  if (by?.keepsLoads === true) return held;
+  held = removeDependents(cache, key) > 0 || held;
   noteChange(cache.changes, key);
   for (const loading of coverage.loading) {
     const flight = cache.flights.get(loading);

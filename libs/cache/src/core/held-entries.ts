@@ -3,7 +3,6 @@ import { heldUnder, slotsOf, type CoherentCacheState, type Entry } from './cache
 import { addVariant, removeVariant } from './held-variants.js';
 import { recordChange } from './key-history.js';
 import { baseTargetOf, targetOf } from './key-spelling.js';
-import { hasDigest } from './sources.js';
 
 /** Stores the entry, updates the indexes, and enforces `maxBytes`. Returns the keys that were evicted to make room. */
 export function store<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): readonly CacheKey[] {
@@ -35,16 +34,13 @@ export function remove<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean 
 }
 
 /**
- * Removes the entries that were built from the key, and keeps loads that have read it from being stored. Those that
- * have read the value with `digest` are not affected. Returns the number of removed entries.
+ * Removes the entries that were built from the key, and keeps loads that have read it from being stored. Returns the
+ * number of removed entries.
  */
-export function removeDependents<V>(cache: CoherentCacheState<V>, key: CacheKey, digest?: string): number {
-  recordChange(cache, key, digest);
+export function removeDependents<V>(cache: CoherentCacheState<V>, key: CacheKey): number {
+  recordChange(cache, key);
   if (cache.dependents.size === 0) return 0;
-  const target = baseTargetOf(key);
-  const outdated = [...(cache.dependents.get(target) ?? [])].filter(
-    (dependent) => !hasDigest(heldUnder(cache, dependent)?.sources?.get(target)?.value, digest),
-  );
+  const outdated = [...(cache.dependents.get(baseTargetOf(key)) ?? [])];
   for (const dependent of outdated) remove(cache, dependent);
   return outdated.length;
 }

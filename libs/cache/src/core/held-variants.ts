@@ -1,6 +1,6 @@
 import { baseOf, isVariant, type CacheKey } from './cache-key.js';
 import { baseTargetOf } from './key-spelling.js';
-import { listedKeyOf, setVariantOf, storedKeyOfBridge } from './stored-key.js';
+import { listedKeyOf } from './stored-key.js';
 
 /**
  * The cached variants (such as one per user) and other spellings of each invalidation target, so that an invalidation
@@ -21,8 +21,7 @@ export function removeVariant(held: HeldVariants, key: CacheKey): void {
 
 /** Returns the cached variants of exactly this spelling of a key, and those that are listed under it. */
 export function variantsOf(held: HeldVariants, key: CacheKey): readonly CacheKey[] {
-  const fromSet = setVariantOf(storedKeyOfBridge(key));
   return [...(held.get(baseTargetOf(key)) ?? [])].filter(
-    (each) => isVariant(each) && (baseOf(each) === key || listedKeyOf(each) === key || each === fromSet),
+    (each) => isVariant(each) && (baseOf(each) === key || listedKeyOf(each) === key),
   );
 }

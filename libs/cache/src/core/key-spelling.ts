@@ -27,11 +27,6 @@ export function baseTargetOf(key: CacheKey): CacheKey {
   return targetOf(baseOf(key));
 }
 
-/** Whether two keys differ at most in the notation of integers and hexadecimal IDs, and not in the case of a word. */
-export function haveSameIds(one: CacheKey, other: CacheKey): boolean {
-  return one === other || withPlainIds(one) === withPlainIds(other);
-}
-
 function withPlainIds(text: string): string {
   return text
     .replace(uuid, '$1$2$3$4$5')

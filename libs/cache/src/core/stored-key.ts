@@ -32,11 +32,6 @@ export function isRouteKey(key: CacheKey | undefined): key is CacheKey {
   return key !== undefined && isEntryKey(key) && storedKeyOf(key) === key;
 }
 
-/** Returns the variant for a value from `set` that must not share the entry of `wrap`. */
-export function setVariantOf(key: StoredKey): StoredKey {
-  return variantOf(key, 'set') as StoredKey;
-}
-
 /** Returns a stored key as applications see it. The number of its route means nothing outside this process. */
 export function listedKeyOf(stored: CacheKey): CacheKey {
   return stored.replace(unlistedVariant, '').replaceAll(escapedBreak, '\n') as CacheKey;

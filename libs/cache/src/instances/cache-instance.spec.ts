@@ -1,8 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { createCache } from 'cache-manager';
 
-import { request } from '../../test/caches-in-memory.js';
-import { coherentCacheManagerOptions } from '../cache-manager/cache-manager-options.js';
 import { variantOf } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { createInstanceInMemory, type InstanceInMemory } from '../testing/instance-in-memory.js';
@@ -43,7 +40,6 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
   return { time, link, reader: leader.cache, writer: follower.cache, leader, follower };
 }
 
-const managerOf = (cache: CoherentCache) => createCache(coherentCacheManagerOptions(cache));
 const caught = (pending: Promise<unknown>) => pending.catch((error: unknown) => error);
 
 describe('a cache instance whose leader is slow', () => {
@@ -87,7 +83,7 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
 
   it.each<[string, (cache: CoherentCache) => Promise<unknown>]>([
     ['cache_change_refused', (cache) => cache.mutate('tokens/secret', () => 12)],
-    ['cache_change_unacknowledged', (cache) => managerOf(cache).del('toys/tux')],
+    ['cache_change_unacknowledged', (cache) => cache.acknowledged()],
   ])('names keys and addresses only in the fields of %s', async (code, write) => {
     const { time, link, writer } = await twoInstances();
     link.failure = new Error('connect ECONNREFUSED 127.0.0.2:3000');
@@ -291,27 +287,6 @@ describe('the fast path for short writes, in which other instances briefly stop 
     },
   );
 
-  it('prevents CACHE_MANAGER on another instance from storing the result of a load that began before the commit', async () => {
-    const { time, reader, begin } = await afterOneChange();
-    void begin(2);
-    await time.advance(1);
-
-    await managerOf(reader).wrap('toys/tux', () => time.advance(30).then(() => 10));
-
-    expect(reader.get('toys/tux')).toBeUndefined();
-  });
-
-  it('prevents CACHE_MANAGER on another instance from storing a value that is set before the commit', async () => {
-    const { time, reader, begin } = await afterOneChange();
-    void begin(2);
-    await time.advance(1);
-
-    await managerOf(reader).set('toys/tux', 10);
-    await time.advance(30);
-
-    expect(reader.get('toys/tux')).toBeUndefined();
-  });
-
   it.each([
     [0, true, 'cache_change_unacknowledged'],
     [600, true, 'cache_change_refused'],
@@ -347,84 +322,6 @@ describe('the fast path for short writes, in which other instances briefly stop 
       await time.advance(13_000);
 
       expect([reader.get('toys/tux'), reader.get('toys/owl')]).toEqual([held, held]);
-    },
-  );
-});
-
-describe("Nest's CACHE_MANAGER on a cache that runs on several instances", () => {
-  it.each(['del', 'clear', 'set'] as const)(
-    'resolves %s only after the key has been invalidated on the other instances',
-    async (method) => {
-      const { writer, reader } = await twoInstances();
-
-      await managerOf(writer)[method]('toys/tux', 12);
-
-      expect([reader.get('toys/tux'), writer.get('toys/tux')]).toEqual([undefined, method === 'set' ? 12 : undefined]);
-    },
-  );
-
-  it.each([
-    { load: "under a route's key", hasVariant: true, outageMs: 3_000, loadMs: 1, withinMs: 1 },
-    { load: "under a route's key while the lease lasts", hasVariant: true, outageMs: 0, loadMs: 1, withinMs: 5_001 },
-    { load: 'that exceeds fillTimeoutMs', hasVariant: false, outageMs: 0, loadMs: 6_000, withinMs: 6_000 },
-  ])('completes a load $load without a leader, and invalidates later', async ({ hasVariant, ...times }) => {
-    const { time, link, writer, reader } = await twoInstances();
-    const load = () => new Promise((resolve) => time.after(times.loadMs, () => resolve(12)));
-    if (hasVariant) await writer.wrap(variantOf('toys/tux', '/toys/tux'), () => 10);
-    link.failure = new Error('the cable is cut');
-    await time.advance(times.outageMs);
-    let outcome: unknown = 'pending';
-
-    void caught(request(() => managerOf(writer).wrap('toys/tux', load))).then((result) => (outcome = result));
-    await time.advance(0);
-    await time.advance(times.withinMs);
-    expect(outcome).toBe(12);
-
-    link.failure = undefined;
-    await time.advance(3_000);
-    expect(reader.get('toys/tux')).toBeUndefined();
-  });
-
-  it('invalidates everything instead of remembering more than 1,000 sets during an outage', async () => {
-    const { time, link, writer, reader } = await twoInstances({ withoutLeader: 'proceed' });
-    link.failure = new Error('the cable is cut');
-    await time.advance(6_000);
-
-    await managerOf(writer).mset(Array.from({ length: 1_001 }, (_, at) => ({ key: `shelves/${at}`, value: [] })));
-    link.failure = undefined;
-    await time.advance(100);
-
-    expect(reader.get('toys/tux')).toBeUndefined();
-  });
-
-  it('rejects a set that follows no miss if no leader confirms it', async () => {
-    const { time, link, writer } = await twoInstances();
-    link.failure = new Error('the cable is cut');
-    await time.advance(3_000);
-
-    const set = caught(request(() => managerOf(writer).set('toys/tux', 12)));
-    await time.advance(0);
-    await time.advance(5_000);
-
-    expect(await set).toMatchObject({ code: 'cache_change_unacknowledged' });
-  });
-
-  it('stores what wrap loads, and does not invalidate the other instances', async () => {
-    const { writer, reader } = await twoInstances();
-
-    await managerOf(writer).wrap('toys/tux', () => 10);
-
-    expect([reader.get('toys/tux'), writer.get('toys/tux')]).toEqual([10, 10]);
-  });
-
-  it.each(['toys/tux', 'toys/'])(
-    'does not store a load that was invalidated by a write of %s on another instance',
-    async (key) => {
-      const { writer, reader } = await twoInstances();
-
-      await managerOf(writer).wrap('toys/tux', () => reader.mutate(key, () => 10));
-
-      expect(writer.get('toys/tux')).toBeUndefined();
     },
   );
 });

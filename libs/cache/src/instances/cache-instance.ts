@@ -80,15 +80,6 @@ export class CacheInstance implements OtherInstances {
     this.changes.dropped(key);
   }
 
-  replaced(key: CacheKey, digest: string | undefined): void {
-    this.reports.addPendingSet(key, digest);
-    void this.reports.sendPending();
-  }
-
-  acknowledgedIfPossible(): Promise<void> | undefined {
-    return this.isRunning ? this.reports.sendPendingIfPossible() : undefined;
-  }
-
   acknowledged(): Promise<void> {
     return this.changes.acknowledged();
   }

@@ -1,5 +1,6 @@
 import type { Cancel, Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
+import type { PendingInvalidation } from '../core/cache-session.js';
 import { unreachable } from '../core/invariant.js';
 import { openLedger, type LedgerLimits, type SubscribedSession, type SubscriberLedger } from '../core/ledger-state.js';
 import { parseSession, type Session } from '../core/session.js';
@@ -23,12 +24,9 @@ import {
   leaseMs,
   type CallResponse,
   type Call,
-  type Digests,
-  type Invalidation,
   type Peer,
 } from './messages.js';
 import { NotedChanges } from './noted-changes.js';
-import { PendingDigests } from './pending-digests.js';
 
 type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;
 type Reply = (response: CallResponse) => void;
@@ -51,7 +49,6 @@ export class LeaseAuthority {
    * under an earlier leader, but by this time those writes have committed.
    */
   private flushAllAt: number;
-  private readonly digests = new PendingDigests();
   private readonly polls = new Map<string, Reply>();
   private readonly confirmations = new Map<number, Reply>();
   private timer: { readonly at: number; readonly cancel: Cancel } | undefined;
@@ -134,7 +131,7 @@ export class LeaseAuthority {
     return {
       kind: 'known',
       leaseMs: grantedMs,
-      invalidations: allPendingOf(this.ledger.sessions.get(holder.session), this.digests),
+      invalidations: allPendingOf(this.ledger.sessions.get(holder.session)),
       holdOffs: this.holdOffs.remaining(),
       peers: this.peersOf(holder.session, now),
     };
@@ -164,8 +161,6 @@ export class LeaseAuthority {
 
   private poll({ session, acknowledged }: CallOf<'poll'>): Promise<CallResponse> {
     for (const { key, sequence } of acknowledged) acknowledge(this.ledger, { session, key, sequence });
-    const pending = this.ledger.sessions.get(session)?.pending;
-    for (const { key, sequence } of acknowledged) this.digests.acknowledged(pending?.get(key), sequence);
     return new Promise((reply) => {
       this.polls.get(session)?.({ kind: 'known', leaseMs: 0, invalidations: [] });
       this.polls.set(session, reply);
@@ -180,20 +175,19 @@ export class LeaseAuthority {
     return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session, peers });
   }
 
-  private async confirm({ keys, digests, ended, session, peers = [] }: CallOf<'tell'>): Promise<CallResponse> {
+  private async confirm({ keys, ended, session, peers = [] }: CallOf<'tell'>): Promise<CallResponse> {
     const except = session === undefined ? peers : [session, ...peers];
     const proven = this.proof.ageMs();
-    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, except, digests));
+    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, except));
     if ((await proven) === undefined) return notLeader;
     for (const id of ended) this.noted.ended(id);
     return response;
   }
 
-  private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[], digests?: Digests): void {
+  private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[]): void {
     const sequence = this.ledger.sequence + 1;
     if (reply !== undefined) this.confirmations.set(sequence, reply);
     announce(this.ledger, { mutation: sequence, sequence, keys, awaited: true, except }, this.scheduler.now());
-    this.digests.announced(this.ledger, keys, digests);
     this.settle();
   }
 
@@ -217,7 +211,7 @@ export class LeaseAuthority {
   }
 
   private pollResponseOf(session: SubscribedSession): CallResponse {
-    const invalidations = allPendingOf(session, this.digests);
+    const invalidations = allPendingOf(session);
     const holdOffs = this.holdOffs.remaining(invalidations.map(({ key }) => key));
     return { kind: 'known', leaseMs: 0, invalidations, holdOffs };
   }
@@ -238,10 +232,9 @@ export class LeaseAuthority {
  * write invalidates a price and a total computed from it, and the total is sent first. The instance would recompute the
  * total from the old cached price, and keep that stale total after the price is invalidated.
  */
-function allPendingOf(session: SubscribedSession | undefined, digests: PendingDigests): readonly Invalidation[] {
+function allPendingOf(session: SubscribedSession | undefined): readonly PendingInvalidation[] {
   return [...(session?.pending.values() ?? [])].map((pending) => ({
     key: pending.key,
     sequence: Math.max(pending.sent?.sequence ?? 0, pending.queued?.sequence ?? 0),
-    digest: digests.of(pending),
   }));
 }

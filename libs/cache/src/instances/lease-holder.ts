@@ -41,7 +41,7 @@ export class LeaseHolder {
     if (holder === undefined) return outcome;
     if (outcome.kind === 'void') this.lose(holder);
     if (outcome.kind !== 'known') return outcome;
-    for (const { key, digest } of outcome.invalidations) dropKey(this.store, key, 'heartbeat', digest);
+    for (const { key } of outcome.invalidations) dropKey(this.store, key, 'heartbeat');
     // This instance received no invalidations before its first lease, and a write from that time may still commit. The
     // leader therefore sends the keys of such writes with the first lease, and they must not be cached yet.
     if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
@@ -94,7 +94,7 @@ export class LeaseHolder {
       const outcome = await this.leader.send({ kind: 'poll', session: holder.session, acknowledged });
       if (outcome.kind === 'known') {
         acknowledged = outcome.invalidations;
-        for (const { key, digest } of outcome.invalidations) dropKey(this.store, key, sourceOf(key), digest);
+        for (const { key } of outcome.invalidations) dropKey(this.store, key, sourceOf(key));
         this.holdOff(outcome.holdOffs);
       } else if (outcome.kind === 'void') this.lose(holder);
       else await this.leader.pause(retryPauseMs);

@@ -45,14 +45,6 @@ export interface HoldOff {
   readonly ms: number;
 }
 
-/** The digest of the new value, for each key that only `set` has changed. */
-export type Digests = Readonly<Record<CacheKey, string | undefined>>;
-
-export interface Invalidation extends PendingInvalidation {
-  /** If it is present, a copy with this digest stays. See `Digests`. */
-  readonly digest?: string | undefined;
-}
-
 export interface Registration {
   readonly session: string;
   readonly grant: number;
@@ -102,7 +94,6 @@ export type Call =
   | ({
       readonly kind: 'tell';
       readonly keys: readonly CacheKey[];
-      readonly digests?: Digests | undefined;
       /** The IDs of writes that can no longer commit anything, so that the leader can stop tracking them. */
       readonly ended: readonly string[];
     } & ExcludedInstances);
@@ -113,7 +104,7 @@ export type CallResponse =
   | {
       readonly kind: 'known';
       readonly leaseMs: number;
-      readonly invalidations: readonly Invalidation[];
+      readonly invalidations: readonly PendingInvalidation[];
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];
     }

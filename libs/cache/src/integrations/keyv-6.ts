@@ -4,8 +4,7 @@ import type { KeyvEnvelope, KeyvStore } from './keyv-store.js';
 
 /**
  * Creates an instance of Keyv 6, whose reads and writes call the store directly and so run no hooks. Keyv's own methods
- * ignore the empty key and the option `raw`, which cache-manager's `wrap` needs. They also await their hooks first, so
- * a miss would not be recorded in the caller's async context, and a stale `set` would be stored.
+ * ignore the empty key and the option `raw`, which cache-manager's `wrap` needs.
  */
 export function createKeyv6(Keyv6: new (options: object) => Keyv, store: KeyvStore): Keyv {
   const setUntil = (key: string, envelope: KeyvEnvelope, expires?: number) =>

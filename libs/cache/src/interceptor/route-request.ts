@@ -110,11 +110,6 @@ export class RouteRequest implements Exchange {
     return declaredCacheControl(this.call.context.getHandler());
   }
 
-  /** `@Cached` has no effect on other HTTP methods, so it declares nothing about them. */
-  get declaresRead(): boolean {
-    return this.runtime.callers.needsDeclaredReads && ['GET', 'HEAD'].includes(this.request.method);
-  }
-
   get defersCacheControl(): boolean {
     return this.call.outerSteps?.beforeInterceptors !== undefined;
   }
@@ -354,7 +349,7 @@ export class RouteRequest implements Exchange {
     context[passedOn] = true;
     // `handlerResult` hides the wrappers of `versioned()` and `absent()` from inner interceptors. It costs an async
     // context, so a route that has no such interceptor skips it, unless it must declare its read.
-    const isPlain = this.runtime.routesCachedInnermost.has(options) && !this.declaresRead;
+    const isPlain = this.runtime.routesCachedInnermost.has(options);
     const result = isPlain ? next.handle() : handlerResult(this, next);
     return result.pipe(map((each) => this.unwrap(each)));
   }

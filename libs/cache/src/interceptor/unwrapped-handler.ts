@@ -1,14 +1,11 @@
 import { defer, finalize, isObservable, map, Observable } from 'rxjs';
 
 import { currentScope, enter } from '../serving/call-context.js';
-import { isThenable, runDeclaredRead } from '../serving/declared-read.js';
 import { Absent, Versioned } from '../serving/loaded.js';
 
 export interface CallingRequest {
   /** The options of the route's `@Cached`. */
   readonly options: object;
-  /** Whether the method must run in `runDeclaredRead`. */
-  readonly declaresRead: boolean;
 }
 
 /**
@@ -18,12 +15,10 @@ export interface CallingRequest {
  */
 export class HandlerCall {
   readonly route: object;
-  readonly declaresRead: boolean;
   private wrapper: Versioned<unknown> | Absent | undefined;
 
-  constructor({ options, declaresRead }: CallingRequest) {
+  constructor({ options }: CallingRequest) {
     this.route = options;
-    this.declaresRead = declaresRead;
   }
 
   run(handle: () => Observable<unknown>): Observable<unknown> {
@@ -60,7 +55,7 @@ export function unwrappingHandler<H extends (...parameters: never[]) => unknown>
   return intercepted(handler, (method, parameters) => {
     const call = currentScope((scope) => scope instanceof HandlerCall);
     if (call?.route !== route) return method();
-    const result = call.invoke(call.declaresRead ? () => runDeclaredRead(method) : method, parameters);
+    const result = call.invoke(method, parameters);
     const unwrap = (value: unknown): unknown =>
       isObservable(value) ? value.pipe(map((each) => call.unwrap(each))) : call.unwrap(value);
     return isThenable(result) ? result.then(unwrap) : unwrap(result);
@@ -78,4 +73,8 @@ export function intercepted<H extends (...parameters: never[]) => unknown>(
   for (const key of Reflect.getOwnMetadataKeys(handler))
     Reflect.defineMetadata(key, Reflect.getOwnMetadata(key, handler), proxy);
   return proxy;
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
 }

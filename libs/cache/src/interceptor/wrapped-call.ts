@@ -2,9 +2,8 @@ import type { CallHandler } from '@nestjs/common';
 import { defer, isObservable, lastValueFrom, mergeMap, of, type Observable } from 'rxjs';
 
 import { currentScope } from '../serving/call-context.js';
-import { isThenable } from '../serving/declared-read.js';
 import { handlerOf } from './path-key.js';
-import { HandlerCall, intercepted, type CallingRequest } from './unwrapped-handler.js';
+import { isThenable, HandlerCall, intercepted, type CallingRequest } from './unwrapped-handler.js';
 
 /** What a method returns. Its wrappers may rely on that, so a hit must have the same form. */
 interface ResultForm {

@@ -28,7 +28,6 @@ export function databaseMode(store: CacheStore, database: FollowedDatabase): Cac
     isExemptFromLimit: (route) => database.isSuspended(route),
     routeName: (context) => `${context.getClass().name}.${context.getHandler().name}`,
     track: (key, how, load) => database.track(key, how, load),
-    readUnfollowed: () => database.readUnfollowed(),
 
     hasOtherWriters: true,
 

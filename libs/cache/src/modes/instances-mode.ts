@@ -19,8 +19,6 @@ export function instancesMode(instances: OtherInstances): CacheMode {
     mutate: (keys, write) => instances.mutate(keys, write),
     dropped: (key) => instances.dropped(key),
     acknowledged: () => instances.acknowledged(),
-    replaced: (key, digest) => instances.replaced(key, digest),
-    acknowledgedIfPossible: () => instances.acknowledgedIfPossible(),
     explain(prospect) {
       if (holdOffs.covers(prospect.key)) return { ...prospect, ...heldOff };
       if (prospect.wouldServe !== 'pass') return prospect;

@@ -19,7 +19,6 @@ export const localMode: CacheMode = {
   isExemptFromLimit: () => false,
   routeName: () => undefined,
   track: () => undefined,
-  readUnfollowed: () => undefined,
   versionOf: () => ownVersion,
   comparable: () => undefined,
 
@@ -34,8 +33,6 @@ export const localMode: CacheMode = {
   },
   dropped: () => undefined,
   acknowledged: () => undefined,
-  replaced: () => undefined,
-  acknowledgedIfPossible: () => undefined,
 
   explain: (prospect) => prospect,
 };

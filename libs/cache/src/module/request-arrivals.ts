@@ -45,7 +45,6 @@ export class RequestArrivals implements OnModuleInit {
     server.prependListener('request', (request: object, response: object) => {
       noteArrival(runtime, request);
       runtime.database?.enterRequest(request, response);
-      if (!this.isInFramework) runtime.callers.enter(request, response);
     });
   }
 
@@ -58,12 +57,11 @@ export class RequestArrivals implements OnModuleInit {
       const { database } = runtime;
       const request = nodeRequestOf(given) as IncomingMessage;
       noteArrival(runtime, request);
-      if (database === undefined) return runtime.callers.enter(given, nodeRequestOf(response), next);
-      const proceed = (): void => runtime.callers.enter(given, nodeRequestOf(response), next);
+      if (database === undefined) return next();
       database.enterRequest(request, nodeRequestOf(response), () => {
         const poll = this.pollBeforeGuards(database, request);
-        if (poll instanceof Promise) void poll.then(proceed, next);
-        else proceed();
+        if (poll instanceof Promise) void poll.then(() => next(), next);
+        else next();
       });
     };
     if (httpAdapter.getType() === 'fastify') httpAdapter.getInstance<FastifyLike>().addHook('onRequest', cacheArrival);

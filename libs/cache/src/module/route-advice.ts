@@ -8,7 +8,6 @@ import { languageInterceptor } from '../integrations/nestjs-i18n.js';
 import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
-import { headerKeyOf } from '../interceptor/route-headers.js';
 import { isWrapped } from '../interceptor/route-identity.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { bindingAdvice } from './binding-advice.js';
@@ -27,7 +26,7 @@ export class RouteAdvice implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    const { advice, callers, routes, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
+    const { advice, routes, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
     const own: CachedRoute[] = [];
     for (const route of all) {
@@ -42,9 +41,6 @@ export class RouteAdvice implements OnModuleInit {
       }
       routes.push(route);
       own.push(route);
-      // `get` finds the entry of a route that ignores all headers under the plain key, whatever the request.
-      callers.needsRequests ||=
-        route.options.key !== undefined && !headerKeyOf(this.cache.runtime, route.options).ignoresAll;
       if (route.options.scope === 'private') advice.routesAwaitingUser.set(route.options, route.name);
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);

@@ -27,7 +27,6 @@ function suggestionFor(key: unknown): string {
   if (typeof key !== 'string' || key.length > 100 || isCacheKey(key)) return '';
   const bare = key.replace(/^\/+/, '');
   const intended = [bare, bare.replace(':', '/')].find(isCacheKey);
-  if (intended !== undefined)
-    return `Write ${intended}. If cache-manager uses the key, rename it there too, or call its del. `;
+  if (intended !== undefined) return `Write ${intended}. `;
   return /^[\w-]+$/.test(bare) ? `Write <collection>/${bare} for one entry, or ${bare}/ for a whole collection. ` : '';
 }

@@ -55,8 +55,6 @@ interface LoadRules {
   routeName(context: ExecutionContext): string | undefined;
   /** Runs a load and observes its reads. If the mode observes none, it returns undefined and does not run the load. */
   track<T>(key: CacheKey, how: LookUp, load: () => Promise<T>): Promise<TrackedLoad<T>> | undefined;
-  /** Records that the running load uses a value from `set`, whose own reads were not observed. */
-  readUnfollowed(): void;
   /** @throws UnversionedValueError if the result needs a version and has none. */
   versionOf(key: CacheKey, loaded: Loaded<unknown>): Version;
   /** Returns the version if those of the entries can be compared with it, and undefined if they are all the same. */
@@ -75,10 +73,6 @@ interface WriteRules {
   dropped(key: CacheKey): void;
   /** Resolves when the other caches have applied every earlier `dropped`. Returns undefined if none is notified. */
   acknowledged(): Promise<void> | undefined;
-  /** Works like `dropped` for a `set`. The other caches keep a copy that has this digest. */
-  replaced(key: CacheKey, digest: string | undefined): void;
-  /** Works like `acknowledged`, but resolves if the other caches cannot be reached. They are then notified later. */
-  acknowledgedIfPossible(): Promise<void> | undefined;
 }
 
 /** What `ReadThrough` does for a mode. */

@@ -2,7 +2,6 @@ import type { Miss } from '../core/look-up.js';
 import type { CacheMode } from './cache-mode.js';
 import type { CacheConfig } from './cache-options.js';
 import type { CacheStore } from './cache-store.js';
-import { Callers } from './callers.js';
 import type { FollowedDatabase } from './followed-database.js';
 import { type InspectedApplication, uninspected } from './inspected-application.js';
 import type { OtherInstances } from './other-instances.js';
@@ -51,7 +50,6 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, Inspe
    */
   firstHost: string | undefined;
   hasSeveralHosts: boolean;
-  readonly callers: Callers;
   /**
    * The names of the context entries that change by being read. They are remembered, because a background load can
    * outlive its trace, and the entry then differs from the snapshot but no longer between two reads.
@@ -82,7 +80,6 @@ export function createRuntime(
     routesBehindInterceptors: new Map<object, readonly object[]>(),
     firstHost: undefined,
     hasSeveralHosts: false,
-    callers: new Callers(),
     tracerEntries: new Set<string>(),
     routes: [],
     writesInFlight: 0,

@@ -5,13 +5,12 @@ import { setTimeout } from 'node:timers';
 
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import { baseTargetOf } from '../core/key-spelling.js';
-import type { Source } from '../core/sources.js';
 import { compareVersions, newerOf, type Version } from '../core/version.js';
 
 /** Collects the invalidation tags (`groups`), keys and data versions that a value depends on while it is loaded. */
 export class LoadScope {
   readonly groups: string[] = [];
-  readonly sources = new Map<CacheKey, Source>();
+  readonly sources = new Map<CacheKey, number>();
   /** The shortest `ttlMs` of the `wrap` calls that the load has used. */
   inheritedTtlMs: number | undefined;
   private oldest: Version | undefined;
@@ -117,14 +116,6 @@ export function currentScope<S extends object>(test: (scope: object) => scope is
   return openFrames === 0 ? undefined : (find(test)?.scope as S | undefined);
 }
 
-/** Works like `currentScope`, but returns all such operations. */
-export function currentScopes(test: (scope: object) => boolean): ReadonlySet<object> {
-  const scopes = new Set<object>();
-  for (let frame = find(test); frame !== undefined; frame = frame.outer)
-    if (!frame.isOver && test(frame.scope)) scopes.add(frame.scope);
-  return scopes;
-}
-
 export function currentLoad(): LoadScope | undefined {
   return currentScope((scope) => scope instanceof LoadScope);
 }
@@ -132,13 +123,6 @@ export function currentLoad(): LoadScope | undefined {
 /** Returns the innermost load for this cache, even if a load for another cache runs inside it. */
 export function currentLoadFor(cache: object): LoadScope | undefined {
   return currentScope((scope): scope is LoadScope => scope instanceof LoadScope && scope.cache === cache);
-}
-
-/** Whether the calling code is part of a load of the key, or of one of its variants. */
-export function isLoading(cache: object, key: CacheKey): boolean {
-  return (
-    currentScope((scope): scope is LoadScope => scope instanceof LoadScope && scope.isFor(cache, key)) !== undefined
-  );
 }
 
 export function currentWrite(runtime: object): WriteScope | undefined {

@@ -11,8 +11,7 @@ import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, runWrite } from './call-context.js';
-import { runDeclaredRead } from './declared-read.js';
-import { readDirectly, removeWithheld, responsesUnder } from './direct-read.js';
+import { readDirectly } from './direct-read.js';
 import { explain } from './explain.js';
 import { everything } from './group-keys.js';
 import { sourceOf } from './invalidation-tally.js';
@@ -81,17 +80,14 @@ export class CoherentCache {
   async fetch<T>(name: string, load: Load<T>, how: LookUp = {}): Promise<T | undefined> {
     const key = name as CacheKey;
     usableKey(baseOf(key));
-    const read: Load<T> = this.runtime.callers.needsDeclaredReads
-      ? (signal) => runDeclaredRead(() => load(signal))
-      : load;
     try {
-      const { entry } = await this.readThrough.lookUp(storedKeyOf(key), read, how);
+      const { entry } = await this.readThrough.lookUp(storedKeyOf(key), load, how);
       return valueOf<T>(entry);
     } catch (error) {
       if (!(error instanceof UnshareableResponse)) throw error;
-      if (error.request === read) return error.result as T;
+      if (error.request === load) return error.result as T;
       // This call shared another caller's load, but that result cannot be shared. It therefore runs its own load.
-      const own = await read(new AbortController().signal);
+      const own = await load(new AbortController().signal);
       return own.absent === true ? undefined : own.value;
     }
   }
@@ -204,21 +200,14 @@ export class CoherentCache {
    * Returns the cached value if a request for the key would be a hit now, and otherwise `undefined`. This method never
    * loads, and does not change the eviction order. Inside `mutate`, it always returns `undefined`.
    *
-   * It finds the response of a route with the `key` option only if that route would serve it to the caller's request.
-   * If that request is unknown, it finds only a response that standard headers such as `Accept` selected, and that suits
-   * all requests in flight. It finds none inside a load, none that was loaded with credentials, and none of a route that
-   * has its own guards or a wrapping decorator. With a global guard, it finds none during a request.
-   *
-   * A miss outside a load removes the shared responses that it withheld, because the caller may conclude that there
-   * is nothing to invalidate.
+   * It finds the values of `wrap` and `fetch`, but not the results of routes.
    *
    * It never returns an entry that depends on a followed database, because it cannot wait for a poll. Use `wrap` for
    * such entries.
    */
   get<T>(key: CacheKey): T | undefined {
-    const found = readDirectly(this.runtime, storedKeyOf(key));
-    if (found === undefined) removeWithheld(this.runtime, responsesUnder(this.runtime, key).keys());
-    return found && valueOf<T>(found.entry);
+    const entry = readDirectly(this.runtime, storedKeyOf(key));
+    return entry && valueOf<T>(entry);
   }
 
   /**

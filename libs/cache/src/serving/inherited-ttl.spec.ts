@@ -1,8 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { createCache, type Cache } from 'cache-manager';
 
 import { inOneProcess } from '../../test/caches-in-memory.js';
-import { coherentCacheManagerOptions } from '../cache-manager/cache-manager-options.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import type { CoherentCache } from './coherent-cache.service.js';
 import { absent } from './loaded.js';
@@ -10,11 +8,9 @@ import { absent } from './loaded.js';
 describe('the lifetime of an entry that is built from others', () => {
   let time: ManualScheduler;
   let cache: CoherentCache;
-  let manager: Cache;
   beforeEach(() => {
     time = new ManualScheduler();
     cache = inOneProcess(time).reader;
-    manager = createCache(coherentCacheManagerOptions(cache));
   });
   const wrap = (name: string, ttlMs?: number, load: () => unknown = () => 1) =>
     cache.wrap(`rates/${name}`, load, { keep: { ttlMs } });
@@ -35,8 +31,6 @@ describe('the lifetime of an entry that is built from others', () => {
       [60_000, 'a longer ttlMs', () => wrap('eur', 3_600_000)],
       [60_000, 'a ttlMs that is not a number', () => wrap('eur', NaN)],
       [60_000, 'an absence without ttlMs', () => wrap('eur', undefined, () => absent())],
-      [60_000, "cache-manager's wrap", () => manager.wrap('rates/eur', () => 1, 300)],
-      [60_000, 'a wrap that finds a value from set', () => manager.set('rates/eur', 1, 300).then(() => wrap('eur'))],
     ])('is %i ms after %s', async (expectedMs, _, read) => {
       const earlier = state === 'misses' ? undefined : read();
       if (state === 'has run before') await earlier?.then(() => time.advance(100));
@@ -51,7 +45,6 @@ describe('the lifetime of an entry that is built from others', () => {
     [900, 'an entry with its own ttlMs', () => wrap('page', 900, rate)],
     [300, 'an absence', () => wrap('page', undefined, () => rate().then(() => absent()))],
     [5_000, 'an absence that is shorter', () => wrap('page', undefined, () => wrap('eur', 9_000).then(() => absent()))],
-    [60_000, 'a value of the bridge', () => wrap('outer', undefined, () => manager.wrap('rates/page', rate))],
   ])('is %i ms for %s', async (expectedMs, _, store) => {
     await store();
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { inOneProcess, request } from '../../test/caches-in-memory.js';
-import { createCoherentKeyv } from '../cache-manager/cache-manager-options.js';
 import { createGate } from '../testing/gate.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
@@ -45,17 +44,25 @@ describe('an entry that is built from other keys', () => {
     expect([await early, await late]).toEqual(['Error: not for sale', 12]);
   });
 
-  it('is removed by a set if it has also missed the key, although a later read returned the new value', async () => {
+  it('depends on a key that it has missed', async () => {
     const cache = start();
-    await cache.wrap('pages/tux', async () => [
-      cache.get('prices/tux') ?? 10,
-      await cache.wrap('prices/tux', () => 12),
-    ]);
-    await cache.wrap('offers/tux', () => cache.get('prices/tux'));
+    await cache.wrap('pages/tux', () => cache.get('prices/tux') ?? 10);
 
-    await createCoherentKeyv(cache).set('prices/tux', 12);
+    expect(cache.invalidate('prices/tux')).toBe('dropped');
+  });
 
-    expect([cache.get('pages/tux'), cache.get('offers/tux')]).toEqual([undefined, 12]);
+  it('is not stored after so many other writes that the write of its inner key is forgotten', async () => {
+    const cache = start();
+
+    await cache.wrap('pages/tux', () => {
+      cache.get('prices/tux');
+      for (let id = 0; id <= 20_000; id++) cache.invalidate(id === 0 ? 'prices/tux' : `toys/${id}`);
+      // Only the history of inner keys is under test, so the page itself must not count as invalidated.
+      cache.runtime.state.changes.everythingAt = 0;
+      return 10;
+    });
+
+    expect(cache.get('pages/tux')).toBeUndefined();
   });
 
   it('is stored, and outlives the eviction of its 10,000 sources until one of them is written', async () => {

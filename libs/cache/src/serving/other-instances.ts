@@ -34,9 +34,6 @@ export interface OtherInstances {
   dropped(key: CacheKey): void;
   /** Resolves when the other instances have invalidated every key that was passed to `dropped()` before this call. */
   acknowledged(): Promise<void>;
-  /** See `CacheMode`. */
-  replaced(key: CacheKey, digest: string | undefined): void;
-  acknowledgedIfPossible(): Promise<void> | undefined;
   status(): InstanceStatus;
 }
 

@@ -1,12 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
-
-import {
-  CACHE_MANAGER,
-  CacheInterceptor as NestInterceptor,
-  CacheKey,
-  CacheModule,
-  type Cache,
-} from '@nestjs/cache-manager';
 import {
   applyDecorators,
   Controller,
@@ -22,21 +13,13 @@ import {
   type ExecutionContext,
   type Type,
 } from '@nestjs/common';
+import { createCache, type Cache } from 'cache-manager';
 
 import { coherentCacheManagerOptions } from '../../src/cache-manager/index.js';
 import { Cached, CacheInterceptor, CoherentCache, versioned } from '../../src/index.js';
 import { send } from './http.js';
 import type { Data } from './modes.js';
-import {
-  isIntercepted,
-  isNested,
-  routeOf,
-  servicesOf,
-  type Path,
-  type Reader,
-  type Route,
-  type Service,
-} from './readers.js';
+import { isNested, routeOf, servicesOf, type Path, type Reader, type Route, type Service } from './readers.js';
 import { rowOf, type Value } from './row.js';
 import { writes, type Target, type Write } from './writes.js';
 
@@ -46,9 +29,10 @@ export function prefixOf({ collection, paths }: Reader, offset: number): string 
 }
 
 export class Toys {
+  private bridge: Cache | undefined;
+
   constructor(
     private readonly cache: CoherentCache,
-    private readonly manager: Cache,
     private readonly data: Data,
     private readonly invalidationPort: number,
   ) {}
@@ -58,11 +42,12 @@ export class Toys {
     const key = `${rowOf(id).reader.collection}${inner.length > 0 ? '-outer' : ''}/${id}`;
     const load = () => this.load(inner, id);
     if (service === 'wrap') return this.cache.wrap(key, load);
-    if (service === "cache-manager's wrap") return withoutVersion(await this.manager.wrap(key, load));
-    const cached = await (service === 'cache-aside' ? this.manager.get<Value>(key) : this.getLater(key));
+    const manager = (this.bridge ??= createCache(coherentCacheManagerOptions(this.cache)));
+    if (service === "cache-manager's wrap") return withoutVersion(await manager.wrap(key, load));
+    const cached = await manager.get<Value>(key);
     if (cached) return cached;
     const loaded = await load();
-    await this.manager.set(key, loaded);
+    await manager.set(key, loaded);
     return withoutVersion(loaded);
   }
 
@@ -75,14 +60,12 @@ export class Toys {
   }
 
   async write(write: Write, target: Target, id: string): Promise<void> {
-    const { collection, paths } = rowOf(id).reader;
-    const start = paths[0]?.[0] === "Nest's interceptor by URL" ? '/' : '';
-    const key = `${start}${collection}/${target === 'key' ? id : ''}`;
+    const { collection } = rowOf(id).reader;
+    const key = `${collection}/${target === 'key' ? id : ''}`;
     await writes[write]({
       cache: this.cache,
-      manager: this.manager,
       key,
-      update: async () => ({ revision: await this.data.update(rowOf(id), key), id, producer: 'service' }),
+      update: () => this.data.update(rowOf(id), key),
       sendDelete: () => send({ port: this.invalidationPort, method: 'DELETE', path: `/cache/${key}` }),
     });
   }
@@ -91,11 +74,6 @@ export class Toys {
     const revision = await this.data.read(rowOf(id));
     await rowOf(id).pass('query');
     return { revision, id, producer: 'service' };
-  }
-
-  private async getLater(key: string): Promise<Value | undefined> {
-    await setImmediate();
-    return await this.manager.get<Value>(key);
   }
 }
 
@@ -129,9 +107,6 @@ function Checked(check: NonNullable<Route['check']>): MethodDecorator {
 
 /** Returns the decorators of the path's handler, from the bottom up. */
 function decoratorsOf({ collection, reusesKey }: Reader, path: Path): MethodDecorator[] {
-  if (path[0] === "Nest's interceptor")
-    return [CacheKey((context) => `${collection}/${idOf(context)}`), UseInterceptors(NestInterceptor)];
-  if (isIntercepted(path)) return [UseInterceptors(NestInterceptor)];
   const route = routeOf(path);
   if (route === undefined) return [];
   const own = isNested(path) && !reusesKey ? `${collection}-route` : collection;
@@ -179,14 +154,11 @@ export function shopModule(
   data: Data,
   { imports, invalidationPort }: { readonly imports: DynamicModule[]; readonly invalidationPort: number },
 ): DynamicModule {
-  const useFactory = (cache: CoherentCache, manager: Cache) => new Toys(cache, manager, data, invalidationPort);
+  const useFactory = (cache: CoherentCache) => new Toys(cache, data, invalidationPort);
   return {
     module: class Shop {},
-    imports: [
-      ...imports,
-      CacheModule.registerAsync({ inject: [CoherentCache], useFactory: coherentCacheManagerOptions }),
-    ],
-    providers: [{ provide: Toys, inject: [CoherentCache, CACHE_MANAGER], useFactory }],
+    imports,
+    providers: [{ provide: Toys, inject: [CoherentCache], useFactory }],
     controllers: [
       Writes,
       ...readers.flatMap((reader) => reader.paths.map((path, at) => controllerOf(reader, path, at))),

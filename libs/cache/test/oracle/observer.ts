@@ -3,7 +3,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { prefixOf } from './application.js';
 import type { Instance } from './deployment.js';
 import { send, type Reply } from './http.js';
-import { describePath, isNested, routeOf, servicesOf, usesBridge, type Path } from './readers.js';
+import { describePath, routeOf, servicesOf, type Path } from './readers.js';
 import type { Caller, Row, Value } from './row.js';
 import type { Target, Write } from './writes.js';
 
@@ -64,9 +64,7 @@ export class Observer {
     if (producer === 'service') return routeOf(path) === undefined;
     const own: Caller = path[0] === 'a job' ? {} : visit;
     if (caller !== (own.caller ?? 'guest') || language !== own.language) return false;
-    // Outside a load, `get` may find the response that an unprotected route with `key` would send to the same caller.
-    const mayFindRoute = usesBridge(path) && !isNested(path);
-    return producer === visit.offset || (mayFindRoute && this.row.reader.paths[producer]?.[0] === 'a route with key');
+    return producer === visit.offset;
   }
 
   private async request(path: Path, { instance, offset, id, caller, language }: Visit): Promise<Reply> {

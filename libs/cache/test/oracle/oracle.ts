@@ -1,23 +1,21 @@
 import { Prng } from '../../src/testing/simulation/prng.js';
-import { combinationsOf, isSlow, mustLoad, namesOf, type Combination } from './combinations.js';
+import { combinationsOf, mustLoad, namesOf, type Combination } from './combinations.js';
 import { hasLease, platforms, until, withInstances, type Instance, type Platform } from './deployment.js';
 import { modes, neverMs, type Mode } from './modes.js';
 import { callers, Observer, type Visit } from './observer.js';
-import { readers, usesBridge, type Path, type Reader } from './readers.js';
+import { readers, type Path, type Reader } from './readers.js';
 import { createRow, spellings } from './row.js';
-import { shortTimeoutMs, timings } from './timings.js';
+import { timings } from './timings.js';
 import { writes } from './writes.js';
 
 interface Run {
   readonly mode: Mode;
   readonly platform: Platform;
   readonly seed: number;
-  /** Whether to run all combinations, instead of a fifth of them. */
-  readonly isComplete: boolean;
   readonly databaseUrl: string;
 }
 
-/** A `set` removes the responses under its key, so the loads may need a few rounds to stop. */
+/** Nested loads may need a few rounds to stop. */
 const roundsMax = 8;
 
 const describe = (name: string, { violations }: Observer): string[] =>
@@ -27,17 +25,13 @@ const describe = (name: string, { violations }: Observer): string[] =>
  * Selects a reader's combinations for one platform. To bound the time, each runs on one platform that is picked at
  * random, and each write has one combination with another spelling.
  */
-function select({ mode, platform, seed, isComplete }: Run, reader: Reader, prng: Prng): Combination[] {
+function select({ mode, platform }: Run, reader: Reader, prng: Prng): Combination[] {
   const all = combinationsOf(mode, reader);
   const respelled = namesOf(writes).flatMap(
     (write) => prng.pick(all.filter((each) => each.write === write && each.spelling !== 'the same ID')) ?? [],
   );
-  // A sample is a diagonal of the table of writes and timings, which shifts from one reader to the next.
-  const shift = seed + readers.indexOf(reader) + namesOf(modes).indexOf(mode);
-  const isInSample = ({ write, target, timing }: Combination): boolean =>
-    (shift + namesOf(writes).indexOf(write) + namesOf(timings).indexOf(timing) + Number(target === 'key')) % 5 === 0;
   return [...all.filter(({ spelling }) => spelling === 'the same ID'), ...respelled].filter(
-    (each) => prng.pick(platforms) === platform && (isComplete || isInSample(each)),
+    () => prng.pick(platforms) === platform,
   );
 }
 
@@ -66,7 +60,7 @@ async function checkWrite(combination: Combination, instances: readonly Instance
   return describe(`${reader.name} | ${write} of the ${target} | ${timing} | ${spelling}`, observer);
 }
 
-async function readUntilLoadsStop(mode: Mode, observer: Observer, visits: readonly Visit[]): Promise<void> {
+async function readUntilLoadsStop(observer: Observer, visits: readonly Visit[]): Promise<void> {
   const { row } = observer;
   let hasLoaded = true;
   for (let round = 0; round < 2 || (hasLoaded && round < roundsMax);) {
@@ -77,7 +71,7 @@ async function readUntilLoadsStop(mode: Mode, observer: Observer, visits: readon
       const { loads } = row;
       await observer.read(visit);
       hasLapsed ||= !hasLease(visit.instance);
-      if (!mustLoad(mode, row.reader.paths[visit.offset] as Path)) hasLoaded ||= row.loads > loads;
+      if (!mustLoad(row.reader.paths[visit.offset] as Path)) hasLoaded ||= row.loads > loads;
       else if (row.loads === loads) observer.violations.set('unsafe hit', 'a read did not load');
     }
     // An instance without a lease has to load, so such a round shows nothing.
@@ -88,50 +82,35 @@ async function readUntilLoadsStop(mode: Mode, observer: Observer, visits: readon
 }
 
 /** Lets every caller read on every instance, then without permission, and then under two spellings of the ID. */
-async function checkWithoutWrites(mode: Mode, reader: Reader, instances: readonly Instance[]): Promise<string[]> {
+async function checkWithoutWrites(reader: Reader, instances: readonly Instance[]): Promise<string[]> {
   const row = createRow(reader);
   const observer = new Observer(row);
   const [id, otherId] = spellings['a writer with leading zeros'](row.number);
   const visits = instances.flatMap((instance) =>
     callers.flatMap((caller) => reader.paths.map((_, offset): Visit => ({ instance, offset, id, ...caller }))),
   );
-  await readUntilLoadsStop(mode, observer, visits);
+  await readUntilLoadsStop(observer, visits);
   row.isForbidden = true;
   await observer.readEach(visits.slice(0, callers.length));
   row.isForbidden = false;
   const respelled = visits.slice(0, reader.paths.length).flatMap((visit) => [visit, { ...visit, id: otherId }]);
-  // A `set` may be a write to the row under its other spelling, so two such values keep removing each other.
-  if (reader.paths.some(usesBridge)) await observer.readEach(respelled);
-  else await readUntilLoadsStop(mode, observer, respelled);
+  await readUntilLoadsStop(observer, respelled);
   return describe(`${reader.name} | no write`, observer);
 }
 
 /** Returns the violations of each combination that has run. */
 export async function runOracle(run: Run): Promise<string[][]> {
   const { mode, platform, seed, databaseUrl } = run;
-  const shift = seed + namesOf(modes).indexOf(mode);
-  const results: string[][] = [];
-  for (const hasSlowLoads of [false, true]) {
-    const plans = readers.flatMap((reader, at) => {
-      const prng = new Prng(seed * readers.length + at);
-      const combinations = select(run, reader, prng).filter((each) => isSlow(each) === hasSlowLoads);
-      return (hasSlowLoads ? combinations : combinationsOf(mode, reader)).length === 0
-        ? []
-        : { reader, prng, combinations };
-    });
-    if (plans.length === 0) continue;
-    const setup = await modes[mode]({ fillTimeoutMs: hasSlowLoads ? shortTimeoutMs : neverMs }, databaseUrl);
-    const included = plans.map(({ reader }) => reader);
-    await withInstances(setup, platform, included, async (instances) => {
-      const unwritten = included.filter((_, at) => run.isComplete || platforms[(at + shift) % 2] === platform);
-      if (!hasSlowLoads)
-        results.push(...(await Promise.all(unwritten.map((reader) => checkWithoutWrites(mode, reader, instances)))));
-      await Promise.all(
-        plans.map(async ({ combinations, prng }) => {
-          for (const each of combinations) results.push(await checkWrite(each, instances, prng));
-        }),
-      );
-    });
-  }
-  return results;
+  const included = readers.filter((reader) => combinationsOf(mode, reader).length > 0);
+  const setup = await modes[mode]({ fillTimeoutMs: neverMs }, databaseUrl);
+  return withInstances(setup, platform, included, async (instances) => {
+    const results = await Promise.all(included.map((reader) => checkWithoutWrites(reader, instances)));
+    await Promise.all(
+      included.map(async (reader) => {
+        const prng = new Prng(seed * readers.length + readers.indexOf(reader));
+        for (const each of select(run, reader, prng)) results.push(await checkWrite(each, instances, prng));
+      }),
+    );
+    return results;
+  });
 }

@@ -1,5 +1,5 @@
 /** The ways in which a service reads through the cache. Its values are the same for all callers. */
-const services = ['wrap', 'cache-aside', 'a helper that awaits before get', "cache-manager's wrap"] as const;
+const services = ['wrap', 'cache-aside', "cache-manager's wrap"] as const;
 export type Service = (typeof services)[number];
 
 /** A route with `@Cached`. Its responses depend on the caller and the language. */
@@ -22,7 +22,7 @@ export const routes = {
   'a route whose wrapper changes arguments': { check: 'changes arguments' },
 } satisfies Record<string, Route>;
 
-type Entrance = keyof typeof routes | 'a request' | 'a job' | "Nest's interceptor" | "Nest's interceptor by URL";
+type Entrance = keyof typeof routes | 'a request' | 'a job';
 
 /** The layers through which a read passes, outermost first. Writes name only the key of the innermost one. */
 export type Path = readonly [Entrance, ...Service[]];
@@ -39,8 +39,7 @@ export interface Reader {
 
 export const routeOf = ([entrance]: Path): Route | undefined => (routes as Record<string, Route>)[entrance];
 export const servicesOf = ([, ...layers]: Path): Service[] => layers;
-export const isIntercepted = ([entrance]: Path): boolean => entrance.startsWith("Nest's");
-export const usesBridge = (path: Path): boolean => isIntercepted(path) || servicesOf(path).some((it) => it !== 'wrap');
+export const usesBridge = (path: Path): boolean => servicesOf(path).some((it) => it !== 'wrap');
 export const isNested = (path: Path): boolean => path.length > (routeOf(path) === undefined ? 2 : 1);
 
 // The bridge is never an outer layer: the cache does not see the load of a value that is given to `set`.
@@ -56,8 +55,6 @@ const outerLayers: Path[] = [
 
 const alone: Path[] = [
   ...Object.keys(routes).map((route): Path => [route as Entrance]),
-  ["Nest's interceptor"],
-  ["Nest's interceptor by URL"],
   ...outerLayers.flatMap((outer) => services.map((service): Path => [...outer, service])),
 ];
 

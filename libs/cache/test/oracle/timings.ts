@@ -1,4 +1,3 @@
-import { until } from './deployment.js';
 import { Observer, type Visit } from './observer.js';
 import { createRow, type PausePoint } from './row.js';
 
@@ -11,9 +10,6 @@ interface Steps {
   readonly all: readonly Visit[];
   write(): Promise<void>;
 }
-
-/** The `fillTimeoutMs` of the applications in which loads are slow. */
-export const shortTimeoutMs = 10;
 
 /** Runs `action` while the load of the first read is paused. It may return reads that are still in flight. */
 async function whilePaused(
@@ -43,11 +39,6 @@ function writeAndRead(steps: Steps): Promise<Promise<void>[]> {
   return steps.write().then(() => startRead(steps, steps.first));
 }
 
-function outlastTimeout(): Promise<void> {
-  const endsAt = performance.now() + 2 * shortTimeoutMs;
-  return until(() => performance.now() > endsAt);
-}
-
 /** When the write happens. All reads are repeated afterwards. */
 export const timings = {
   'before and after a load': async ({ observer, first, write }) => {
@@ -62,9 +53,6 @@ export const timings = {
   'during a load, with a late reader': (steps) => whilePaused(steps, 'query', () => writeAndRead(steps)),
   'during the outer load': (steps) => whilePaused(steps, 'inner read', steps.write),
   'during the outer load, with a late reader': (steps) => whilePaused(steps, 'inner read', () => writeAndRead(steps)),
-  'during a slow load': (steps) => whilePaused(steps, 'query', () => steps.write().then(outlastTimeout)),
-  'during a slow load, with a late reader': (steps) =>
-    whilePaused(steps, 'query', () => outlastTimeout().then(() => writeAndRead(steps))),
 } satisfies Record<string, (steps: Steps) => Promise<void>>;
 
 export type Timing = keyof typeof timings;

@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { CACHE_MANAGER, CacheModule, type Cache } from '@nestjs/cache-manager';
 import { ServiceUnavailableException, type INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { LeaderModule } from '@quorumkit/leader';
@@ -10,14 +9,12 @@ import { postgres } from '@quorumkit/leader/postgres';
 import { freePort } from '@quorumkit/leader/testing';
 import pg from 'pg';
 
-import { coherentCacheManagerOptions } from '../../src/cache-manager/index.js';
 import {
   cacheGroup,
   CacheInterceptor,
   CacheInvalidationModule,
   CachePublisher,
   CachePublisherModule,
-  CoherentCache,
   wholeCollection,
   type CacheKey,
 } from '../../src/index.js';
@@ -89,24 +86,6 @@ function programs(writerName: string, readerName?: string): Script {
   };
 }
 
-export const bridged = {
-  imports: [
-    CacheModule.registerAsync({ isGlobal: true, inject: [CoherentCache], useFactory: coherentCacheManagerOptions }),
-  ],
-};
-
-/** Reads and replaces a route's entry through cache-manager. */
-function sharingEntry(write: (manager: Cache, value: object) => Promise<unknown>): Script {
-  return async (session) => {
-    const shop = await openShop(session, { ...bridged, cached: { key: ({ name }) => `toys/${name}` } });
-    const manager = shop.app.get<Cache>(CACHE_MANAGER);
-    await session.browse('toys/tux');
-    session.observe('get', { value: await manager.get('toys/tux') });
-    await write(manager, { price: ++shop.price });
-    await session.browse('toys/tux');
-  };
-}
-
 /** To compare another application, add a script here. */
 export const examples: Readonly<Record<string, Script>> = {
   'quick start': programs('own-data'),
@@ -146,17 +125,6 @@ export const examples: Readonly<Record<string, Script>> = {
       shop.cache.mutate([], () => shop.cache.mutate(wholeCollection('toys'), () => shop.price++)),
     );
   },
-
-  'cache-manager': async (session) => {
-    const shop = await openShop(session, bridged);
-    const manager = shop.app.get<Cache>(CACHE_MANAGER);
-    await manager.set('makers/7', { name: 'Acme' });
-    session.observe('get', { value: await manager.get('makers/7') });
-    await browseAround(session, () => (shop.price++, manager.del('toys/tux')));
-  },
-
-  "set under a route's key": sharingEntry((manager, value) => manager.set('toys/tux', value)),
-  "mset under a route's key": sharingEntry((manager, value) => manager.mset([{ key: 'toys/tux', value }])),
 
   'an inner interceptor that sets request.startTime': mutating({
     module: { ...oneProcess, ignoreLocals: ['request.startTime'] },

@@ -2,11 +2,9 @@ import { FillTimeoutError } from '@quorumkit/cache';
 import type { Application, Fleet, Member } from './fleet.js';
 import { type CountStep, type ReadPath, type RestockStep, type Toy } from './plan.js';
 import { outcomeOf } from './shoppers.js';
-import { readStock, startTask, writeStock } from './stock-access.js';
+import { readStock, startTask } from './stock-access.js';
 import { Stock } from './stock.js';
 
-/** An instance stops retrying a call shortly before its `waitMs` of 5 s has passed. */
-const retriesMs = 4_800;
 const fillTimeoutMs = 5_000;
 
 interface Commit {
@@ -16,13 +14,11 @@ interface Commit {
   readonly revision: number;
 }
 
-/** Reads and writes stock through the cache-manager bridge and nested loads, and checks each response. */
+/** Reads and writes stock through nested loads, and checks each response. */
 export class Clerks {
   readonly counts = { 'stock reads': 0, 'stock loads': 0, 'stock writes': 0 };
   /** The reads and writes in flight. */
   readonly open = new Set<object>();
-  /** The application of each `get` that may have missed, and whose `set` has not been called yet. */
-  private readonly misses = new Set<{ readonly application: Application }>();
   private readonly stock: Stock;
   private readonly ended: Commit[] = [];
 
@@ -57,7 +53,7 @@ export class Clerks {
   private async read(
     member: Member,
     application: Application,
-    { toy, path, lastsMs, withinMs = Infinity }: Omit<CountStep, 'kind' | 'at' | 'paths'> & { path: ReadPath },
+    { toy, path, lastsMs }: Omit<CountStep, 'kind' | 'at' | 'paths'> & { path: ReadPath },
   ): Promise<void> {
     const { world } = this.fleet;
     const reader = `${member.process.name} (${path})`;
@@ -69,15 +65,10 @@ export class Clerks {
       await this.fleet.hop(member, lastsMs);
       return quantity;
     };
-    const query = () => {
-      const miss = { application };
-      if (path.endsWith('cache-aside')) this.misses.add(miss);
-      return load(this.stock.quantityOf(toy)).finally(() => this.misses.delete(miss));
-    };
+    const query = () => load(this.stock.quantityOf(toy));
     this.counts['stock reads'] += 1;
     try {
       check(await readStock(application, path, { toy, query, render: load }));
-      if (world.now - beganAt > withinMs) world.violate('Readable', `${reader} took more than ${withinMs} ms`);
     } catch (error) {
       const wasPaused = member.process.pausedUntil > Math.max(0, beganAt - fillTimeoutMs);
       if (!(error instanceof FillTimeoutError && wasPaused)) world.violate('Readable', `${reader}: ${String(error)}`);
@@ -90,31 +81,16 @@ export class Clerks {
     const readEverywhere = (paths: readonly ReadPath[]) =>
       members.forEach((other) => this.count(other, { toy, paths, lastsMs: 0 }));
     let revision: number | undefined;
-    let updatedAt = 0;
-    let mayFollowOtherMiss = false;
     const update = async () => {
-      const miss = { application };
-      if (path === 'get, then set') this.misses.add(miss);
       await new Promise<void>((resolve) => member.process.after(lastsMs, resolve));
       readEverywhere(readsDuring);
       await this.fleet.hop(member);
       revision = this.stock.commit(toy, quantity);
       await this.fleet.hop(member);
-      updatedAt = world.now;
-      this.misses.delete(miss);
-      // Outside HTTP requests, a `set` may belong to any open miss of its key.
-      mayFollowOtherMiss = path.endsWith('set') && [...this.misses].some((other) => other.application === application);
-      // The cache cannot order two writers whose `set` calls arrive in the opposite order to their commits, so a writer
-      // sets the latest quantity.
-      return this.stock.quantityOf(toy);
     };
-    const outcome = await writeStock(application, path, { toy, update }).then(({ followsMiss }) => {
-      // A `set` that follows a miss also resolves when it gives up on the leader.
-      const mayHaveGivenUp = !application.cache.stats().leaseInForce || world.now - updatedAt >= retriesMs;
-      return member.role === 'proceeds' || ((followsMiss || mayFollowOtherMiss) && mayHaveGivenUp)
-        ? 'unconfirmed'
-        : 'acknowledged';
-    }, outcomeOf);
+    const outcome = await application.cache
+      .mutate(path === 'mutate' ? `stock/${toy}` : 'stock/', update)
+      .then(() => (member.role === 'proceeds' ? 'unconfirmed' : 'acknowledged'), outcomeOf);
     world.trace(`${member.process.name}: the stock of ${toy} = ${quantity} (${path}) is ${outcome}`);
     if (revision === undefined) return;
     this.counts['stock writes'] += 1;

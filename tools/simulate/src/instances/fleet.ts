@@ -1,4 +1,3 @@
-import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
 import {
   createInstanceInMemory,
   type InstanceGroup,
@@ -22,18 +21,12 @@ interface Route {
   readonly call: string;
 }
 
-export interface Application extends InstanceInMemory {
-  /** The store behind the application's `CACHE_MANAGER`. */
-  readonly bridge: ReturnType<typeof createCoherentKeyv>;
-}
+export type Application = InstanceInMemory;
 
 /** Starts an application with one release of the cache. */
 export type Release = (...settings: Parameters<typeof createInstanceInMemory>) => Application;
 
-export const currentRelease: Release = (...settings) => {
-  const started = createInstanceInMemory(...settings);
-  return { ...started, bridge: createCoherentKeyv(started.cache) };
-};
+export const currentRelease: Release = createInstanceInMemory;
 
 export interface Member {
   readonly process: VirtualProcess;

@@ -1,17 +1,17 @@
 import { Prng } from '../world/prng.js';
-import { bridgeOpenings } from './bridge-openings.js';
+import { nestedLoadOpenings } from './nested-load-openings.js';
 import { earlierChanges, openings } from './openings.js';
 import { manners, readPaths, toys, writePaths, type InstancesPlan, type Step } from './plan.js';
 
 /** A random number between this and 1 selects a fault. */
 const faultsFrom = 0.65;
 
-/** @param variant `interleaved`, `slow`, `bridge`, or the name of a scripted opening to use as the whole plan */
+/** @param variant `interleaved`, `slow`, `nested`, or the name of a scripted opening to use as the whole plan */
 export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
-  if (variant === 'bridge') return generateBridgePlan(seed);
-  const named = { ...openings, ...bridgeOpenings }[variant ?? ''];
+  if (variant === 'nested') return generateNestedPlan(seed);
+  const named = { ...openings, ...nestedLoadOpenings }[variant ?? ''];
   if (named !== undefined) return { seed, isInterleaved, ...named(random) };
   const opening = random.chance(0.3) ? random.pick(Object.values(openings))(random) : undefined;
   const instances =
@@ -38,7 +38,7 @@ export function generatePlan(seed: number, variant?: string): InstancesPlan {
 }
 
 /** Uses one toy, three quantities and a few ways to read, so that operations collide and values repeat. */
-function generateBridgePlan(seed: number): InstancesPlan {
+function generateNestedPlan(seed: number): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = random.chance(0.3);
   const instances = [
@@ -46,8 +46,7 @@ function generateBridgePlan(seed: number): InstancesPlan {
     'serves',
     random.pick(['serves', 'serves', 'serves', 'tells', 'proceeds'] as const),
   ] as const;
-  const reads = [random.pick(readPaths), random.pick(['cache-aside', random.pick(readPaths)] as const)];
-  const writes = [random.pick(writePaths), random.pick(['set', 'get, then set', 'mutate'] as const)];
+  const reads = [random.pick(readPaths), random.pick(readPaths)];
   const faultChance = random.pick([0, 0.1, 0.2]);
   const someReads = (chance: number) => reads.filter(() => random.chance(chance));
   const generate = (): Step => {
@@ -58,9 +57,9 @@ function generateBridgePlan(seed: number): InstancesPlan {
     } as const;
     if (random.chance(faultChance))
       return generateFault(random, { at: common.at, count: 3, lot: random.between(faultsFrom, 1) });
-    if (random.chance(0.03)) return { kind: 'count', ...common, paths: ['cache-aside'], lastsMs: 6_000 };
+    if (random.chance(0.03)) return { kind: 'count', ...common, paths: [random.pick(reads)], lastsMs: 1_000 };
     if (random.chance(0.55)) return { kind: 'count', ...common, paths: [random.pick(reads)] };
-    const write = { path: random.pick(writes), quantity: random.integer(0, 2) };
+    const write = { path: random.pick(writePaths), quantity: random.integer(0, 2) };
     return { kind: 'restock', ...common, ...write, readsDuring: someReads(0.3), readsAfter: someReads(0.6) };
   };
   const steps = Array.from({ length: random.pick([10, 20, 50]) }).flatMap((): Step[] => [
@@ -69,7 +68,7 @@ function generateBridgePlan(seed: number): InstancesPlan {
       ? generateRelease(random)
       : { kind: 'wait', ms: random.between(0, random.pick([1, 1, 5, 50, 600, 2_000])) },
   ]);
-  const opening = random.chance(0.3) ? random.pick(Object.values(bridgeOpenings))(random).steps : [];
+  const opening = random.chance(0.3) ? random.pick(Object.values(nestedLoadOpenings))(random).steps : [];
   return { seed, isInterleaved, instances, steps: [...opening, ...steps] };
 }
 

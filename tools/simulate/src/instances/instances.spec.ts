@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { runSeeds } from '../campaign/run-seeds.js';
-import { bridgeOpenings } from './bridge-openings.js';
+import { nestedLoadOpenings } from './nested-load-openings.js';
 import { simulation } from './simulation.js';
 
 describe('the caches of several application instances, simulated in virtual time', () => {
@@ -15,14 +15,14 @@ describe('the caches of several application instances, simulated in virtual time
     },
   );
 
-  it('violate no guarantee and behave deterministically with cache-aside code and nested loads', async () => {
-    const { failures, totals } = await runSeeds(simulation, { first: 1, count: 3, repeatEvery: 3, variant: 'bridge' });
+  it('violate no guarantee and behave deterministically with nested loads', async () => {
+    const { failures, totals } = await runSeeds(simulation, { first: 1, count: 3, repeatEvery: 3, variant: 'nested' });
 
     expect(failures).toEqual([]);
     expect(totals['stock writes']).toBeGreaterThan(0);
   });
 
-  it.each(Object.keys(bridgeOpenings))('violate no guarantee in the scenario "%s"', async (variant) => {
+  it.each(Object.keys(nestedLoadOpenings))('violate no guarantee in the scenario "%s"', async (variant) => {
     expect((await simulation.run(simulation.generate(1, variant))).breach).toBeUndefined();
   });
 });

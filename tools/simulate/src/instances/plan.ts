@@ -31,19 +31,10 @@ export interface ChangeStep {
 }
 
 /** The ways to read stock. `around` stands for an entry of `wrap` whose load reads the stock's key. */
-export const readPaths = [
-  'cache-aside',
-  'wrap',
-  'around cache-aside',
-  'around wrap',
-  'around get',
-  'around two wraps',
-  'around get and wrap',
-] as const;
-/** Only a directed opening reads in an interceptor. */
-export type ReadPath = (typeof readPaths)[number] | 'cache-aside in an interceptor';
+export const readPaths = ['wrap', 'around wrap', 'around get', 'around two wraps', 'around get and wrap'] as const;
+export type ReadPath = (typeof readPaths)[number];
 
-export const writePaths = ['set', 'get, then set', 'del', 'mutate', 'mutate the collection'] as const;
+export const writePaths = ['mutate', 'mutate the collection'] as const;
 export type WritePath = (typeof writePaths)[number];
 
 /** Reads a toy's stock on one instance, once for each path. */
@@ -54,8 +45,6 @@ export interface CountStep {
   readonly paths: readonly ReadPath[];
   /** How long each load continues after it has read the quantity. */
   readonly lastsMs: number;
-  /** How long each read may take. */
-  readonly withinMs?: number;
 }
 
 export interface RestockStep {

@@ -1,6 +1,5 @@
 import { Logger } from '@nestjs/common';
 import type { Outcome, RunOptions } from '../campaign/campaign.js';
-import { withVirtualGlobals } from '../world/virtual-globals.js';
 import { World } from '../world/world.js';
 import { Clerks } from './clerks.js';
 import { Fleet, type Member } from './fleet.js';
@@ -20,8 +19,7 @@ const loadingRoundsMax = 6;
 export function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {
   const world = new World(plan.seed, { keepTrace: record, recorder });
   Logger.overrideLogger(false);
-  // Keyv compares an entry's expiry with `Date.now()`.
-  return withVirtualGlobals(world, () => run(plan, world));
+  return run(plan, world);
 }
 
 async function run(plan: InstancesPlan, world: World): Promise<Outcome> {
@@ -133,8 +131,6 @@ async function checkStockAtRest({ world, members }: Fleet, clerks: Clerks): Prom
     await world.runUntil(world.now);
     await world.runUntil(world.now + recoveryMs, () => clerks.open.size === 0);
   };
-  // The first reads are concurrent, because one instance's `set` would remove the stale copies of the others.
-  await readOn(members);
   for (let round = 0; round <= loadingRoundsMax; round++) {
     const loads = clerks.counts['stock loads'];
     for (const member of members) await readOn([member]);

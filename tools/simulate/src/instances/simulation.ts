@@ -9,7 +9,7 @@ export const simulation: Simulation<InstancesPlan> = {
   run: runPlan,
   variants: {
     interleaved: 'hold back every message, load and commit, and let the schedule choose which one proceeds',
-    bridge: 'read and write through cache-manager’s get and set, and through nested loads',
+    nested: 'read through loads that use other entries',
   },
   describe: ({ steps }) => steps.map((step) => JSON.stringify(step)),
   async shrink(plan) {

@@ -1,4 +1,3 @@
-import type { Fingerprint } from '../../core/sources.js';
 import { copyOf, measuredCopyOf, UncopyableError } from './copy.js';
 import type { CachedResponse } from './cached-response.js';
 import { jsonOf, type Representation } from './representation.js';
@@ -30,7 +29,7 @@ export class Payload {
   /** @internal */
   approval: Approval | undefined;
   /** @internal */
-  readonly fingerprint: Fingerprint = {};
+  readonly fingerprint: { digest?: string | undefined } = {};
   /**
    * The stored value. It must never be returned to a caller, because the caller could then modify it for all readers.
    */
