@@ -102,7 +102,8 @@ export function serve<V>(
 
   const ticket = issueTicket(cache, { key, now, attempt: 1, shared: true, since: arrival?.since });
   cache.flights.set(key, ticket);
-  return { kind: 'load', ticket, because, lateJoinPrevented: cache.overtakenRunning.has(key) };
+  const lateJoinPrevented = [...(cache.overtakenRunning.get(key) ?? [])].some(({ isOverdue }) => isOverdue !== true);
+  return { kind: 'load', ticket, because, lateJoinPrevented };
 }
 
 /**
@@ -250,7 +251,8 @@ export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, olderTh
   noteChange(cache.changes, key);
   for (const loading of coverage.loading) {
     const flight = cache.flights.get(loading);
-    for (const overtaken of cache.overtakenRunning.get(loading) ?? []) overtaken.fate = 'void';
+    for (const overtaken of cache.overtakenRunning.get(loading) ?? [])
+      if (!isGroup(key) || overtaken.since === undefined) overtaken.fate = 'void';
     if (flight === undefined || (isGroup(key) && flight.since !== undefined)) continue;
     flight.fate = 'void';
     cache.flights.delete(loading);
@@ -325,6 +327,9 @@ export function fill<V>(
 ): FillDecision<V> {
   if (isInChangedGroup(cache, ticket, result.groups, result.groupsReadAt)) ticket.fate = 'void';
   if (outdatedFrom(cache.history, result.sources) < Infinity) ticket.fate = 'void';
+  // The result of a hung load must not replace that of a later one.
+  if (ticket.isOverdue === true && (heldUnder(cache, ticket.key)?.readAt ?? -Infinity) > ticket.startedAt)
+    ticket.fate = 'void';
   const facts = fillFacts(cache, ticket, result, cache.flights.has(ticket.key));
   settleTicket(cache, ticket);
 
@@ -406,6 +411,11 @@ export function offer<V>(
 /** Call this when a load has failed. Nothing is cached, and the waiting callers receive the error. */
 export function failFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
   settleTicket(cache, ticket);
+}
+
+/** Lets the next request start another load instead of sharing this one, whose result can still be stored. */
+export function setAside<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
+  if (cache.flights.get(ticket.key) === ticket) ticket.isOverdue = overtakeFlight(cache, ticket.key);
 }
 
 /**

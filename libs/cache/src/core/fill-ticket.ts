@@ -5,8 +5,8 @@ import type { Version } from './version.js';
  * What has happened to a load's key since the load started:
  *
  * - `live`: nothing.
- * - `overtaken`: a versioned invalidation arrived. The result is stored only if its version shows that it was read
- *   after that write.
+ * - `overtaken`: a versioned invalidation arrived, or the load is overdue. The result is stored only if its version
+ *   shows that it was read after every write.
  * - `void`: the cache was emptied, or the key was invalidated without a version. The result is never stored.
  */
 export type TicketState = 'live' | 'overtaken' | 'void';
@@ -41,6 +41,8 @@ export interface FillTicket {
    */
   readonly since?: number | undefined;
   fate: TicketState;
+  /** True once a request has stopped waiting for this load, which may be hung. */
+  isOverdue?: boolean;
 }
 
 /**

@@ -51,7 +51,7 @@ describe('the options of followPostgres', () => {
     expect({ ...ssl }).toEqual({ key: 'secret' });
   });
 
-  it('make the load timeout (fillTimeoutMs) default to one minute', () => {
-    expect(parseCacheOptions({ database: followPostgres(url, { tables: 'all' }) }).fillTimeoutMs).toBe(60_000);
+  it('let a request wait one minute for a shared load', () => {
+    expect(parseCacheOptions({ database: followPostgres(url, { tables: 'all' }) }).slowLoadMs).toBe(60_000);
   });
 });

@@ -108,7 +108,7 @@ export interface KeepingOptions {
   readonly maxTtlMs?: number;
   /**
    * The size of the largest `StreamableFile` or stream that is stored, in bytes, from 0 to 1 GiB. A larger body is
-   * streamed to the client and is not cached. A stream that is stored must end within `fillTimeoutMs`. Default: 1 MiB.
+   * streamed to the client and is not cached. A load includes reading the stream up to this size. Default: 1 MiB.
    */
   readonly streamBytesMax?: number;
   /**
@@ -119,7 +119,11 @@ export interface KeepingOptions {
   readonly fillsInFlightMax?: number;
   /**
    * The timeout of a load, from 1 to 600,000. A load that takes longer is aborted, and the read fails with
-   * {@link FillTimeoutError}. Default: 5,000, or 60,000 if the cache follows a database.
+   * {@link FillTimeoutError}. Default: none.
+   *
+   * Without a timeout, a hung load does not block its key. When a load has run for 5 s, or for 60 s if the cache follows
+   * a database, one of the callers that wait for it starts another. That delay doubles each time. The waiting callers
+   * receive the first valid result, except that a route's request always waits for a load that it has started itself.
    */
   readonly fillTimeoutMs?: number;
   /**

@@ -35,7 +35,9 @@ export interface CacheSettings {
   readonly fillsInFlightMax: number;
   /** Whether the application has set `fillsInFlightMax`. Otherwise, loads beyond it run uncached. */
   readonly rejectsExcessLoads: boolean;
-  readonly fillTimeoutMs: number;
+  readonly fillTimeoutMs: number | undefined;
+  /** Without `fillTimeoutMs`, the time after which a request that waits for a load starts another. */
+  readonly slowLoadMs: number;
   readonly leaseMarginMs: number;
   /** The header name in lower case, which is how Node.js exposes request headers. */
   readonly minimumVersionHeader: string;

@@ -71,7 +71,7 @@ export class CoherentCache {
    * @param how - Options such as `keep: { ttlMs }` and `groups`.
    * @returns The value, or `undefined` if the load reported that there is none.
    * @throws {@link UnusableCacheKeyError} if the key is invalid.
-   * @throws {@link FillTimeoutError} if the load takes longer than `fillTimeoutMs`.
+   * @throws {@link FillTimeoutError} if `fillTimeoutMs` is set and the load takes longer.
    * @throws {@link CacheOverloadedError} if `fillsInFlightMax` is set and has been reached. A call is exempt
    * while the cache cannot reach its database, or has suspended the caching of the key's collection.
    * @throws {@link UnversionedValueError} if another service owns the data and the result has no version.
@@ -118,7 +118,7 @@ export class CoherentCache {
    * - Inside a transaction that has only read, the result may be newer than the transaction's snapshot.
    *
    * @param key - The key, in the form `collection/name`.
-   * @param load - Loads the value on a miss. Its signal is aborted after `fillTimeoutMs`.
+   * @param load - Loads the value on a miss. If `fillTimeoutMs` is set, its signal is aborted after that time.
    * @param how - Options such as `keep: { ttlMs }` and `groups`.
    *
    * @example

@@ -10,7 +10,7 @@ import { UnshareableResponse } from './response/unshareable-response.js';
 const neverAborted = new AbortController().signal;
 
 /**
- * Runs a load for at most `fillTimeoutMs`, and settles its ticket if it fails.
+ * Runs a load for at most `fillTimeoutMs`, if that is set, and settles its ticket if it fails.
  *
  * @param ticket - Undefined for a load that bypasses the cache.
  */
@@ -23,8 +23,10 @@ export async function loadInTime(
   const abort = new AbortController();
   let cancel = () => {};
   const timeout = new Promise<never>((_resolve, reject) => {
-    cancel = scheduler.after(config.fillTimeoutMs, () => {
-      const error = new FillTimeoutError(listedKeyOf(request.key), config.fillTimeoutMs);
+    const { fillTimeoutMs } = config;
+    if (fillTimeoutMs === undefined) return;
+    cancel = scheduler.after(fillTimeoutMs, () => {
+      const error = new FillTimeoutError(listedKeyOf(request.key), fillTimeoutMs);
       reject(error);
       abort.abort(error);
     });

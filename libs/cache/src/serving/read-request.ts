@@ -1,5 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
+import type { StoreVerdict } from '../core/coherence-rules.js';
 import type { CacheCounters } from './cache-counters.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
@@ -7,7 +8,8 @@ import type { Payload } from './response/payload.js';
 import type { ServedAs, ForwardDetail } from './served-as.js';
 
 /**
- * The function that {@link CoherentCache.fetch} calls on a miss. Its signal is aborted after `fillTimeoutMs`.
+ * The function that {@link CoherentCache.fetch} calls on a miss. If `fillTimeoutMs` is set, its signal is
+ * aborted after that time.
  *
  * It resolves with `{ value }`, or with `{ absent: true }` if the resource does not exist. The result may also list the
  * entry's `groups`. If another service owns the data, the result must include the `epoch` and `sequence` of the
@@ -45,6 +47,35 @@ export interface ReadRequest {
   readonly detail?: ForwardDetail;
   /** True if the request has waited for a load whose result could be neither stored nor shared. */
   readonly isUncacheable?: boolean;
+  /** The first usable result of the overdue loads that the request has waited for. It never rejects. */
+  readonly earlier?: Promise<LoadOutcome> | undefined;
+  /** How long the request waits for a load, if it has already waited for an overdue one. */
+  readonly waitMs?: number;
+}
+
+/** The result that all callers who wait for the same load receive. */
+export interface LoadOutcome {
+  readonly entry: Entry<Payload>;
+  readonly verdict: StoreVerdict;
+  readonly overtaken: boolean;
+  /**
+   * The logical arrival time of the caller whose load function ran. It is unique, so it also identifies that caller.
+   */
+  readonly since: number;
+  /**
+   * The logical time of the load's earliest read. It precedes the caller's arrival (`since`) if the load reused a query
+   * that was already in flight.
+   */
+  readonly firstReadAt: number;
+  /** True if an invalidation group of the result was invalidated after the load started or read the group's data. */
+  readonly isInChangedGroup: boolean;
+  /**
+   * True if even the last attempt to load returned a version older than an acknowledged invalidation. This happens when
+   * the load function returns data that a Nest guard read earlier.
+   */
+  readonly isStaleAfterRetry: boolean;
+  /** True if the result must not be given to any other caller. */
+  readonly isUncacheable: boolean;
 }
 
 export interface HitDecision {

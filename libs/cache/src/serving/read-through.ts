@@ -11,6 +11,7 @@ import {
   passThrough,
   serve,
   serveOnError,
+  setAside,
   settleLane,
   type FillDecision,
   type MissReason,
@@ -28,7 +29,14 @@ import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
 import type { Comparison } from './difference.js';
 import { groupKeys } from './group-keys.js';
-import { type ReadRequest, type HitDecision, type Served, type Load, countHit } from './read-request.js';
+import {
+  type ReadRequest,
+  type HitDecision,
+  type Served,
+  type Load,
+  type LoadOutcome,
+  countHit,
+} from './read-request.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
 import { loadInTime } from './load-in-time.js';
@@ -37,34 +45,10 @@ import { beginNestedRead, inheritSources, type EndRead } from './nested-reads.js
 import { reasonOf, type OutcomeReason } from './past-requests.js';
 import type { PerformedLoad } from './perform-load.js';
 import { counterOf, type ForwardDetail } from './served-as.js';
+import { Overdue, waitForOwn, waitForShared, type LoadStart, type SharedLoad } from './shared-load.js';
 import { compareWithLoad, isSampled, verify } from './verification.js';
 
 export type { Load, LookUp, Served };
-
-/** The result that all callers who wait for the same load receive. */
-interface LoadOutcome {
-  readonly entry: Entry<Payload>;
-  readonly verdict: StoreVerdict;
-  readonly overtaken: boolean;
-  /**
-   * The logical arrival time of the caller whose load function ran. It is unique, so it also identifies that caller.
-   */
-  readonly since: number;
-  /**
-   * The logical time of the load's earliest read. It precedes the caller's arrival (`since`) if the load reused a query
-   * that was already in flight.
-   */
-  readonly firstReadAt: number;
-  /** True if an invalidation group of the result was invalidated after the load started or read the group's data. */
-  readonly isInChangedGroup: boolean;
-  /**
-   * True if even the last attempt to load returned a version older than an acknowledged invalidation. This happens when
-   * the load function returns data that a Nest guard read earlier.
-   */
-  readonly isStaleAfterRetry: boolean;
-  /** True if the result must not be given to any other caller. */
-  readonly isUncacheable: boolean;
-}
 
 /** The error of a load, with the keys and groups that it depends on. It never leaves this file. */
 class FailedLoad {
@@ -76,7 +60,7 @@ class FailedLoad {
 
 /** A request whose load may start later, and the async context in which it has to run, for example for nestjs-cls. */
 interface QueuedRequest {
-  readonly request: ReadRequest;
+  readonly runner: ReadRequest;
   readonly context: AsyncResource;
 }
 
@@ -105,8 +89,8 @@ const staleJoinsMax = 2;
  * repeats those that were invalidated while loading.
  */
 export class ReadThrough implements Reader {
-  private readonly outcomes = new Map<number, Promise<LoadOutcome>>();
-  private readonly starters = new Map<number, () => void>();
+  private readonly loads = new Map<number, SharedLoad>();
+  private readonly starters = new Map<number, (waitMs: number | undefined) => void>();
   /** For each queued load, by ticket id, the request that arrived last. That request's load function will run. */
   private readonly latest = new Map<number, QueuedRequest>();
 
@@ -172,7 +156,7 @@ export class ReadThrough implements Reader {
         counters.misses += 1;
         if (decision.lateJoinPrevented) counters.lateJoinsPrevented += 1;
         return this.forwarded(
-          this.start(decision.ticket, request),
+          waitForOwn(this.start(decision.ticket, request), request),
           { because: decision.because, collapsed: false },
           request,
         );
@@ -180,13 +164,10 @@ export class ReadThrough implements Reader {
         const { ticket, role, because } = decision;
         counters[counterOf(detail)] += 1;
         if (role === 'joins') counters.collapsed += 1;
-        if (request.since > (this.latest.get(ticket.id)?.request.since ?? Infinity)) this.markLatest(ticket, request);
+        if (request.since > (this.latest.get(ticket.id)?.runner.since ?? Infinity)) this.markLatest(ticket, request);
+        if (role === 'queued') this.queue(ticket, request);
         const outcome =
-          role === 'runs'
-            ? this.start(ticket, request)
-            : role === 'queued'
-              ? this.queue(ticket, request)
-              : this.outcomeOf(ticket);
+          role === 'runs' ? waitForOwn(this.start(ticket, request), request) : this.waitFor(ticket, request);
         return this.forwarded(outcome, { because, collapsed: role === 'joins', detail }, request);
       }
       case 'bypass':
@@ -270,13 +251,13 @@ export class ReadThrough implements Reader {
    */
   private async joined(ticket: FillTicket, because: MissReason, request: ReadRequest): Promise<Served> {
     const served = await this.forwarded(
-      this.outcomeOf(ticket),
+      this.waitFor(ticket, request),
       { because, collapsed: true, joinedSince: ticket.since },
       request,
     );
     if (request.round === 2 || joinSuffices(this.runtime.state, served.entry.version, request.how.minimum))
       return served;
-    return await this.respond({ ...request, round: 2 });
+    return await this.respond({ ...request, earlier: undefined, round: 2 });
   }
 
   /**
@@ -304,7 +285,7 @@ export class ReadThrough implements Reader {
       // the load, the result is too old for this caller.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isStaleAfterRetry || outdatedFrom(history, entry.sources) < since))
-        return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
+        return await this.respond({ ...request, earlier: undefined, staleJoins: request.staleJoins + 1 });
       if (forwarding.collapsed && verdict === 'stored') this.runtime.mode.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
       const detail = isUncacheable
@@ -315,6 +296,7 @@ export class ReadThrough implements Reader {
         as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
       };
     } catch (failure) {
+      if (failure instanceof Overdue) return await this.respond(failure.retry(this.runtime, request));
       const { error, scope } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
       const { state, scheduler, counters, mode } = this.runtime;
       // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
@@ -339,44 +321,47 @@ export class ReadThrough implements Reader {
     }
   }
 
-  private outcomeOf(ticket: FillTicket): Promise<LoadOutcome> {
-    const outcome = this.outcomes.get(ticket.id);
-    invariant(outcome !== undefined, `load ${ticket.id} can be joined, so it runs or waits for its turn`);
-    return outcome;
+  private waitFor(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
+    const load = this.loads.get(ticket.id);
+    invariant(load !== undefined, `load ${ticket.id} can be joined, so it runs or waits for its turn`);
+    if (this.runtime.config.fillTimeoutMs !== undefined) return load.outcome;
+    return waitForShared(this.runtime, load, request, (nextWaitMs) => {
+      setAside(this.runtime.state, ticket);
+      this.releaseQueued(ticket, nextWaitMs);
+    });
   }
 
   private start(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
-    return this.remember(ticket, this.perform(ticket, request));
+    const start = { runner: request, at: ticket.startedAt, waitMs: request.waitMs };
+    const outcome = this.perform(ticket, request);
+    this.loads.set(ticket.id, { outcome, start, waiters: new Set() });
+    return outcome;
   }
 
   /**
-   * Queues a load that bypasses the cache (for example, without a lease) until the key's running load ends. The waiting
-   * callers share it. It runs the last caller's load function, because an earlier caller's function may return data
-   * that its guards or middleware read before the later callers arrived.
+   * Queues a load that bypasses the cache (for example, without a lease) until the key's running load ends or is
+   * overdue. The waiting callers share it. It runs the last caller's load function, because an earlier caller's function
+   * may return data that its guards or middleware read before the later callers arrived.
    */
-  private queue(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
-    const turn = new Promise<void>((resolve) => this.starters.set(ticket.id, resolve));
+  private queue(ticket: FillTicket, request: ReadRequest): void {
+    const { state, scheduler } = this.runtime;
     this.markLatest(ticket, request);
-    return this.remember(
-      ticket,
-      turn.then(() => this.performLatest(ticket)),
-    );
+    const turn = new Promise<number | undefined>((resolve) => this.starters.set(ticket.id, resolve));
+    const start = turn.then((waitMs): LoadStart & QueuedRequest => {
+      const latest = this.latest.get(ticket.id);
+      invariant(latest !== undefined, `load ${ticket.id} was queued for a request`);
+      this.latest.delete(ticket.id);
+      return { ...latest, at: scheduler.now(), waitMs };
+    });
+    const outcome = start.then(({ runner, context }) => context.runInAsyncScope(() => this.perform(ticket, runner)));
+    this.loads.set(ticket.id, { outcome, start, waiters: new Set() });
+    this.waitFor(state.lanes.get(ticket.key)?.running as FillTicket, { ...request, earlier: undefined }).catch(() => {
+      // This wait only notices if the running load is overdue. Its result belongs to other callers.
+    });
   }
 
   private markLatest(ticket: FillTicket, request: ReadRequest): void {
-    this.latest.set(ticket.id, { request, context: new AsyncResource('CoherentCacheLoad') });
-  }
-
-  private performLatest(ticket: FillTicket): Promise<LoadOutcome> {
-    const latest = this.latest.get(ticket.id);
-    invariant(latest !== undefined, `load ${ticket.id} was queued for a request`);
-    this.latest.delete(ticket.id);
-    return latest.context.runInAsyncScope(() => this.perform(ticket, latest.request));
-  }
-
-  private remember(ticket: FillTicket, outcome: Promise<LoadOutcome>): Promise<LoadOutcome> {
-    this.outcomes.set(ticket.id, outcome);
-    return outcome;
+    this.latest.set(ticket.id, { runner: request, context: new AsyncResource('CoherentCacheLoad') });
   }
 
   private async perform(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
@@ -386,9 +371,8 @@ export class ReadThrough implements Reader {
       const decision = fill(this.runtime.state, ticket, result, this.runtime.scheduler.now());
       return await this.conclude(decision, ticket, request, result);
     } finally {
-      this.outcomes.delete(ticket.id);
-      const next = settleLane(this.runtime.state, ticket);
-      if (next !== undefined) this.releaseQueued(next);
+      this.loads.delete(ticket.id);
+      this.releaseQueued(ticket);
     }
   }
 
@@ -406,11 +390,11 @@ export class ReadThrough implements Reader {
     request: ReadRequest,
     { groups, groupsReadAt, isUncacheable }: PerformedLoad,
   ): LoadOutcome | Promise<LoadOutcome> {
-    const { counters } = this.runtime;
+    const { counters, state } = this.runtime;
     if (decision.regressed) counters.regressions += 1;
     if (decision.kind === 'repeat') {
       counters.staleFillsPrevented += 1;
-      if (decision.role === 'joins') return this.outcomeOf(decision.ticket);
+      if (decision.role === 'joins') return this.waitFor(decision.ticket, { ...request, earlier: undefined });
       return this.start(decision.ticket, { ...request, knownGroups: groups });
     }
     if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
@@ -418,6 +402,9 @@ export class ReadThrough implements Reader {
     if (!nonStaleVerdicts.has(decision.verdict)) counters.staleFillsPrevented += 1;
     if (decision.epochAhead) this.runtime.onEpochAhead();
     const { entry, verdict, overtaken, regressed } = decision;
+    // Those who wait for the load that has replaced this one now get a hit.
+    const successor = ticket.isOverdue === true && verdict === 'stored' ? state.flights.get(ticket.key) : undefined;
+    if (successor !== undefined) for (const leave of this.loads.get(successor.id)?.waiters ?? []) leave();
     return {
       entry,
       verdict,
@@ -425,15 +412,16 @@ export class ReadThrough implements Reader {
       since: request.since,
       isUncacheable: isUncacheable === true,
       firstReadAt: Math.min(request.since, ...(groupsReadAt?.values() ?? [])),
-      isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups, groupsReadAt),
+      isInChangedGroup: isInChangedGroup(state, ticket, entry.groups, groupsReadAt),
       isStaleAfterRetry: regressed && verdict !== 'stored' && ticket.attempt > 1,
     };
   }
 
-  private releaseQueued(ticket: FillTicket): void {
-    const begin = this.starters.get(ticket.id);
-    this.starters.delete(ticket.id);
-    begin?.();
+  private releaseQueued(running: FillTicket, waitMs?: number): void {
+    const next = settleLane(this.runtime.state, running);
+    if (next === undefined) return;
+    this.starters.get(next.id)?.(waitMs);
+    this.starters.delete(next.id);
   }
 }
 

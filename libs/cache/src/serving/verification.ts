@@ -43,7 +43,9 @@ export async function compareWithLoad(
   request: ReadRequest,
 ): Promise<Comparison> {
   const { key, how } = request;
-  const comparison = await performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs)).then(
+  const { fillTimeoutMs } = runtime.config;
+  const signal = fillTimeoutMs === undefined ? new AbortController().signal : AbortSignal.timeout(fillTimeoutMs);
+  const comparison = await performLoad(runtime, request, signal).then(
     (fresh) => compareWithFresh(runtime, entry, fresh, how),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);

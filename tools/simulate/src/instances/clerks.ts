@@ -1,11 +1,8 @@
-import { FillTimeoutError } from '@quorumkit/cache';
 import type { Application, Fleet, Member } from './fleet.js';
 import { type CountStep, type ReadPath, type RestockStep, type Toy } from './plan.js';
 import { outcomeOf } from './shoppers.js';
 import { readStock, startTask } from './stock-access.js';
 import { Stock } from './stock.js';
-
-const fillTimeoutMs = 5_000;
 
 interface Commit {
   readonly member: Member;
@@ -58,7 +55,6 @@ export class Clerks {
     const { world } = this.fleet;
     const reader = `${member.process.name} (${path})`;
     const check = this.stock.readStarted(toy, reader);
-    const beganAt = world.now;
     const load = async (quantity: number) => {
       if (member.role === 'serves') this.counts['stock loads'] += 1;
       world.note(() => `${reader} loads the stock of ${toy} = ${quantity}`);
@@ -70,8 +66,7 @@ export class Clerks {
     try {
       check(await readStock(application, path, { toy, query, render: load }));
     } catch (error) {
-      const wasPaused = member.process.pausedUntil > Math.max(0, beganAt - fillTimeoutMs);
-      if (!(error instanceof FillTimeoutError && wasPaused)) world.violate('Readable', `${reader}: ${String(error)}`);
+      world.violate('Readable', `${reader}: ${String(error)}`);
     }
   }
 

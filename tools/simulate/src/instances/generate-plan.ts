@@ -57,7 +57,7 @@ function generateNestedPlan(seed: number): InstancesPlan {
     } as const;
     if (random.chance(faultChance))
       return generateFault(random, { at: common.at, count: 3, lot: random.between(faultsFrom, 1) });
-    if (random.chance(0.03)) return { kind: 'count', ...common, paths: [random.pick(reads)], lastsMs: 1_000 };
+    if (random.chance(0.03)) return { kind: 'count', ...common, paths: [random.pick(reads)], lastsMs: 6_000 };
     if (random.chance(0.55)) return { kind: 'count', ...common, paths: [random.pick(reads)] };
     const write = { path: random.pick(writePaths), quantity: random.integer(0, 2) };
     return { kind: 'restock', ...common, ...write, readsDuring: someReads(0.3), readsAfter: someReads(0.6) };

@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { FillTimeoutError, type CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import type { Fleet, Member } from './fleet.js';
 import { changeMs, type ChangeStep, type Toy } from './plan.js';
 import { Prices } from './prices.js';
@@ -66,7 +66,7 @@ export class Shoppers {
     member.process.after(0, () => {
       if (member.running === undefined) return;
       act(member.running.cache).catch((error: unknown) => {
-        if (!(error instanceof FillTimeoutError)) this.fleet.world.violate('No Crash', String(error));
+        this.fleet.world.violate('No Crash', String(error));
       });
     });
   }

@@ -1,0 +1,67 @@
+import { joinSuffices } from '../core/coherent-cache.js';
+import type { CacheRuntime } from './cache-runtime.js';
+import type { LoadOutcome, ReadRequest } from './read-request.js';
+
+/** A load that other requests may wait for. */
+export interface SharedLoad {
+  readonly outcome: Promise<LoadOutcome>;
+  /** A promise if the load is queued. */
+  readonly start: LoadStart | Promise<LoadStart>;
+  /** Each of these functions makes one waiting request look its key up again. */
+  readonly waiters: Set<() => void>;
+}
+
+export interface LoadStart {
+  /** The request whose load function runs. */
+  readonly runner: ReadRequest;
+  readonly at: number;
+  /** How long other requests wait for this load, if that is not `slowLoadMs`. */
+  readonly waitMs: number | undefined;
+}
+
+/** Ends a request's wait for a load that may be hung. It never leaves `ReadThrough`. */
+export class Overdue {
+  constructor(
+    private readonly outcome: Promise<LoadOutcome>,
+    private readonly nextWaitMs: number,
+  ) {}
+
+  /** Returns the request for another lookup. It still accepts a result of the overdue load, but not its error. */
+  retry({ state }: CacheRuntime, request: ReadRequest): ReadRequest {
+    const earlier = new Promise<LoadOutcome>((resolve) => {
+      const accept = (outcome: LoadOutcome): void => {
+        if (!outcome.isUncacheable && joinSuffices(state, outcome.entry.version, request.how.minimum)) resolve(outcome);
+      };
+      void request.earlier?.then(resolve);
+      this.outcome.then(accept, () => undefined);
+    });
+    return { ...request, earlier, waitMs: this.nextWaitMs };
+  }
+}
+
+/** Waits for the request's own load. A route's load must not outlive its request, whose resources it uses. */
+export function waitForOwn(outcome: Promise<LoadOutcome>, { earlier, how }: ReadRequest): Promise<LoadOutcome> {
+  return earlier === undefined || how.routeOptions !== undefined ? outcome : Promise.race([outcome, earlier]);
+}
+
+/**
+ * Waits for a load that has no deadline. If another request runs it for too long, this function calls `setAside` with
+ * the time that the next load gets, and rejects with `Overdue`.
+ */
+export async function waitForShared(
+  { scheduler, config }: CacheRuntime,
+  { outcome, start, waiters }: SharedLoad,
+  request: ReadRequest,
+  setAside: (nextWaitMs: number) => void,
+): Promise<LoadOutcome> {
+  const { runner, at, waitMs: loadWaitMs = 0 } = await start;
+  if (runner === request) return waitForOwn(outcome, request);
+  const waitMs = Math.max(config.slowLoadMs, loadWaitMs, request.waitMs ?? 0);
+  let leave = (): void => undefined;
+  const left = new Promise<void>((resolve) => waiters.add((leave = resolve)));
+  const cancel = scheduler.after(Math.max(0, Math.ceil(at + waitMs - scheduler.now())), leave);
+  const first = await Promise.race([outcome, request.earlier ?? outcome, left]).finally(cancel);
+  if (first !== undefined) return first;
+  setAside(2 * waitMs);
+  throw new Overdue(outcome, 2 * waitMs);
+}
