@@ -181,7 +181,7 @@ const price = 'select price from toys where id = 1';
     it('does not pause a route because of the misses of its probation', async () => {
       const { cache, advanceClock } = await bed.start();
       let rate = 1;
-      const wrap = () => cache.wrap('rates/1', () => rate, { tables: ['toys'] });
+      const wrap = () => cache.wrap('rates/1', () => rate, { tables: [] });
       await wrap();
       rate = 2;
       advanceClock(5000);

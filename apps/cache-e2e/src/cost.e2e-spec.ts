@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { describe, expect, it, jest } from '@jest/globals';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
-import { platforms, type TestBed, type Instance } from './test-bed.js';
+import { selfContained, platforms, type TestBed, type Instance } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
@@ -72,7 +72,7 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
 
     await requestUntilPaused(instance, async () => {
       await bed.read('update toys set price = price + 1');
-      await instance.cache.wrap('toys/2', () => bed.read(price));
+      await instance.cache.wrap('toys/2', () => bed.read(price), selfContained);
       return instance.cache
         .explain('toys/2')
         .pastRequests.map(({ reason }) => reason)
@@ -90,7 +90,9 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
 
     for (let round = 0; round < 10; round++) {
       for (const keys of [60, 40])
-        await Promise.all(Array.from({ length: keys }, (_, id) => cache.wrap(`toys/${id}`, () => bed.read(price))));
+        await Promise.all(
+          Array.from({ length: keys }, (_, id) => cache.wrap(`toys/${id}`, () => bed.read(price), selfContained)),
+        );
       await bed.read('update toys set price = price + 1');
       advanceClock(1000);
     }
@@ -109,7 +111,10 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
       await bed.sql(postgres.installSql({ tables: 'all' }));
       const { cache, advanceClock } = await bed.start();
       const read = (name: string) =>
-        cache.wrap(`shops/${name}`, () => bed.read(`table ${name}.shop`), { keep: { ttlMs: 600_000 } });
+        cache.wrap(`shops/${name}`, () => bed.read(`table ${name}.shop`), {
+          ...selfContained,
+          keep: { ttlMs: 600_000 },
+        });
       const readAll = async () => {
         for (let first = 0; first < tenants.length; first += concurrency) {
           await Promise.all(tenants.slice(first, first + concurrency).map(read));

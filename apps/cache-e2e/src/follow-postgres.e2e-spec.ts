@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
-import { platforms, schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
+import { selfContained, platforms, schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
 const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgrelid::regclass::text) from pg_trigger
@@ -196,7 +196,9 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       (await metrics.getSingleMetric('cache_database_polls_total')?.get())?.values[0]?.value ?? 0;
     const before = await polls();
 
-    await Promise.all(Array.from({ length: 200 }, () => cache.wrap('toys/all', () => bed.read('table toys'))));
+    await Promise.all(
+      Array.from({ length: 200 }, () => cache.wrap('toys/all', () => bed.read('table toys'), selfContained)),
+    );
 
     expect((await polls()) - before).toBeLessThan(20);
   });

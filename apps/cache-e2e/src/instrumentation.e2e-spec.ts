@@ -6,7 +6,7 @@ import { createGate } from '@quorumkit/cache/testing';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
 import { withTestBed } from './test-bed-hooks.js';
-import { platforms, until, type Instance, type TestBed } from './test-bed.js';
+import { selfContained, platforms, until, type Instance, type TestBed } from './test-bed.js';
 
 type Method = (this: unknown, ...parameters: unknown[]) => unknown;
 
@@ -154,10 +154,10 @@ async function hitsOf({ get }: Instance, route: string, count = 4): Promise<numb
       await session.query('begin; update toys set price = 99');
       await until(() => client.query !== dropping);
 
-      await cache.wrap('toys/price', () => bed.read(price, session));
+      await cache.wrap('toys/price', () => bed.read(price, session), selfContained);
       await session.query('rollback');
 
-      expect(await cache.wrap('toys/price', () => bed.read(price, session))).toBe(10);
+      expect(await cache.wrap('toys/price', () => bed.read(price, session), selfContained)).toBe(10);
     });
 
     it('caches on a connection whose commit it has missed', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
 import * as postgres from '@quorumkit/cache/postgres';
-import { type TestBed, until, type Instance } from './test-bed.js';
+import { selfContained, type TestBed, until, type Instance } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import { createGate } from '@quorumkit/cache/testing';
 
@@ -18,7 +18,7 @@ const price = 'select price from toys where id = 1';
     /** Changes a value that is not in the database `count` times, and lets the cache notice each change. */
     async function changeWithoutWrite({ cache, advanceClock }: Instance, count: number): Promise<void> {
       for (let rate = 0; rate <= count; rate++) {
-        await cache.wrap('toys/rate', () => rate, { tables: ['toys'] });
+        await cache.wrap('toys/rate', () => rate, selfContained);
         advanceClock(5000);
       }
       expect(cache.stats().mismatches).toBe(count);
@@ -27,7 +27,9 @@ const price = 'select price from toys where id = 1';
     const states = {
       async paused({ cache, advanceClock }: Instance): Promise<void> {
         await until(async () => {
-          await Promise.all(Array.from({ length: 100 }, (_, id) => cache.wrap(`toys/${id}`, () => bed.read(price))));
+          await Promise.all(
+            Array.from({ length: 100 }, (_, id) => cache.wrap(`toys/${id}`, () => bed.read(price), selfContained)),
+          );
           await bed.read('update toys set price = price');
           advanceClock(2000);
           return bed.logged(/were hits/).length > 0;
@@ -63,7 +65,7 @@ const price = 'select price from toys where id = 1';
           const row = bed.sql(price);
           return Promise.all(
             Array.from({ length: 1100 }, (_, call) =>
-              cache.wrap(`toys/${keys}-${call % keys}`, () => (loads++, row), { tables: ['toys'] }),
+              cache.wrap(`toys/${keys}-${call % keys}`, () => (loads++, row), selfContained),
             ),
           );
         };
@@ -77,7 +79,8 @@ const price = 'select price from toys where id = 1';
       const { cache } = await startIn('paused');
       const mayEnd = createGate();
       let reads = 0;
-      const slow = () => cache.wrap('toys/slow', () => bed.read(price).finally(() => (reads++, mayEnd.passed)));
+      const slow = () =>
+        cache.wrap('toys/slow', () => bed.read(price).finally(() => (reads++, mayEnd.passed)), selfContained);
       const early = [slow(), slow()];
       await until(() => reads === 2);
       const { collapsed } = cache.stats();
@@ -94,9 +97,11 @@ const price = 'select price from toys where id = 1';
     it('leave room for the loads of other collections while they are paused', async () => {
       const { cache } = await startIn('paused');
       const mayEnd = createGate();
-      const paused = Array.from({ length: 1100 }, (_, id) => cache.wrap(`toys/${id}`, () => mayEnd.passed));
+      const paused = Array.from({ length: 1100 }, (_, id) =>
+        cache.wrap(`toys/${id}`, () => mayEnd.passed, selfContained),
+      );
 
-      const other = await cache.wrap('users/1', () => 'Ada').finally(() => mayEnd.open());
+      const other = await cache.wrap('users/1', () => 'Ada', selfContained).finally(() => mayEnd.open());
 
       expect(other).toBe('Ada');
       await Promise.all(paused);

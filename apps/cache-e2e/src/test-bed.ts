@@ -4,6 +4,7 @@ import {
   Controller,
   Get,
   Module,
+  Param,
   Req,
   Res,
   StreamableFile,
@@ -84,12 +85,17 @@ export interface Reply {
 export interface Instance {
   readonly cache: CoherentCache;
   readonly metrics: Registry;
+  /** Runs `work` in the handler of an HTTP request of its own. */
+  inRequest<T>(work: () => Promise<T>): Promise<T>;
   get(route: string, headers?: Record<string, string>): Promise<Reply>;
   /** Advances the clock by which cache entries age. It does not affect when the cache polls the database. */
   advanceClock(ms: number): void;
   /** Requests the route until the response is a cache hit, and returns its value. */
   warm(route: string): Promise<unknown>;
 }
+
+/** The option with which `wrap` stores its result even outside an HTTP request. */
+export const selfContained = { tables: [] } as const;
 
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   const deadline = performance.now() + 30_000;
@@ -188,11 +194,15 @@ export class TestBed {
     const { CoherentCache, CoherentCacheModule, followPostgres } = this.build;
     const metrics = new Registry();
     const database = followPostgres(url, { tables: 'all', install: true, ...follow });
+    const works: (() => Promise<unknown>)[] = [];
     class AppModule {}
     Module({
       imports: [CoherentCacheModule.forRoot({ metrics, database, fillsInFlightMax: 1_024 })],
       providers,
-      controllers: [this.controllerOf({ price: 'select price from toys where id = 1', ...routes })],
+      controllers: [
+        this.controllerOf({ price: 'select price from toys where id = 1', ...routes }),
+        workController(works),
+      ],
     })(AppModule);
     const note = (message: unknown): void => void this.log.push(String(message));
     const options = {
@@ -214,7 +224,13 @@ export class TestBed {
       const { scheduler } = cache.runtime;
       Object.assign(cache.runtime, { scheduler: { ...scheduler, now: () => scheduler.now() + ms } });
     };
-    return { cache, metrics, advanceClock, ...clientOf(await app.getUrl()) };
+    const client = clientOf(await app.getUrl());
+    const inRequest = async <T>(work: () => Promise<T>): Promise<T> => {
+      let result: Promise<T> | undefined;
+      await client.get(`work/${works.push(() => (result = work())) - 1}`);
+      return result ?? Promise.reject(new Error('The request did not reach its handler.'));
+    };
+    return { cache, metrics, advanceClock, inRequest, ...client };
   }
 
   async close(): Promise<void> {
@@ -240,6 +256,18 @@ export class TestBed {
     Controller()(Shop);
     return Shop;
   }
+}
+
+function workController(works: readonly (() => Promise<unknown>)[]): new () => object {
+  @Controller()
+  class Work {
+    @Get('work/:id')
+    async run(@Param('id') id: string): Promise<object> {
+      await works[Number(id)]?.();
+      return {};
+    }
+  }
+  return Work;
 }
 
 function clientOf(origin: string): Pick<Instance, 'get' | 'warm'> {

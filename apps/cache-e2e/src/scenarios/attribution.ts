@@ -3,7 +3,7 @@ import { AsyncResource } from 'node:async_hooks';
 
 import { createGate } from '@quorumkit/cache/testing';
 import { startHoldingProxy } from '../holding-proxy.js';
-import { until, type Request, type TestBed } from '../test-bed.js';
+import { selfContained, until, type Request, type TestBed } from '../test-bed.js';
 import { expectFreshAfter, expectUncached, type Scenario } from './scenario.js';
 
 const setPrice = 'update toys set price = 11';
@@ -27,7 +27,7 @@ function batchOfTwo(bed: TestBed): () => Promise<unknown> {
 async function expectBothFresh(bed: TestBed, shared: () => Promise<unknown>): Promise<void> {
   const { cache } = await bed.start();
   const both = (load: () => Promise<unknown>): Promise<unknown[]> =>
-    Promise.all(['pages/1', 'menus/1'].map((key) => cache.wrap(key, load)));
+    Promise.all(['pages/1', 'menus/1'].map((key) => cache.wrap(key, load, selfContained)));
   await both(() => bed.read(name).then(shared));
   deepStrictEqual(await both(() => Promise.resolve('loaded again')), [10, 10]);
 
@@ -95,7 +95,9 @@ export const attributionScenarios: readonly Scenario[] = [
       const pool = bed.newPool({ max: 1 });
       const loads = { 'users/1': name, 'toys/1': price, 'sessions/1': 'table sessions' };
 
-      await Promise.all(Object.entries(loads).map(([key, sql]) => cache.wrap(key, () => bed.read(sql, pool))));
+      await Promise.all(
+        Object.entries(loads).map(([key, sql]) => cache.wrap(key, () => bed.read(sql, pool), selfContained)),
+      );
 
       const tables = Object.keys(loads).map((key) => cache.explain(key as `${string}/1`).database?.tables);
       deepStrictEqual(tables, [['public.users'], ['public.toys'], ['public.sessions']]);
@@ -197,7 +199,7 @@ export const attributionScenarios: readonly Scenario[] = [
         await mayEnd.passed;
         return found ?? Promise.reject(new Error('not found'));
       };
-      const wrap = (): Promise<unknown> => cache.wrap('toys/3', find).catch(String);
+      const wrap = (): Promise<unknown> => cache.wrap('toys/3', find, selfContained).catch(String);
       const early = wrap();
       await hasRead.passed;
 
@@ -217,11 +219,11 @@ export const attributionScenarios: readonly Scenario[] = [
       const pool = bed.newPool({ max: 1 });
       const client = await pool.connect();
       await client.query('begin');
-      const waiting = cache.wrap('toys/1', () => bed.read(price, pool));
+      const waiting = cache.wrap('toys/1', () => bed.read(price, pool), selfContained);
       await until(() => pool.waitingCount === 1);
 
       let inside: unknown;
-      void cache.wrap('toys/1', () => bed.read(price, client)).then((value) => (inside = value));
+      void cache.wrap('toys/1', () => bed.read(price, client), selfContained).then((value) => (inside = value));
       await until(() => inside !== undefined || cache.stats().collapsed > 0);
       const beforeRelease = inside;
       await client.query('commit').finally(() => client.release());
@@ -234,7 +236,7 @@ export const attributionScenarios: readonly Scenario[] = [
     title: 'wrap is called inside a transaction that has written',
     async run(bed) {
       const [{ cache }, client] = [await bed.start(), await bed.session()];
-      const wrap = (): Promise<unknown> => cache.wrap('toys/1', () => bed.read(price, client));
+      const wrap = (): Promise<unknown> => cache.wrap('toys/1', () => bed.read(price, client), selfContained);
       await wrap();
 
       for (const sql of ['begin', setPrice]) await client.query(sql);
@@ -265,9 +267,9 @@ export const attributionScenarios: readonly Scenario[] = [
       await client.query(`begin isolation level repeatable read; ${price}`);
       await bed.sql(setPrice);
 
-      const inside = await cache.wrap('toys/1', () => bed.read(price, client));
+      const inside = await cache.wrap('toys/1', () => bed.read(price, client), selfContained);
 
-      deepStrictEqual([inside, await cache.wrap('toys/1', () => bed.read(price))], [10, 11]);
+      deepStrictEqual([inside, await cache.wrap('toys/1', () => bed.read(price), selfContained)], [10, 11]);
     },
     bugs: [['postgres/tracking/pg-driver.js', 'transaction?.startedAt ?? host.tick()', 'host.tick()']],
   },
@@ -276,11 +278,15 @@ export const attributionScenarios: readonly Scenario[] = [
     async run(bed) {
       const { cache } = await bed.start({ tables: ['users'] });
       const [hasRead, mayEnd] = [createGate(), createGate()];
-      const slow = cache.wrap('toys/1', () => bed.read(price).finally(() => (hasRead.open(), mayEnd.passed)));
+      const slow = cache.wrap(
+        'toys/1',
+        () => bed.read(price).finally(() => (hasRead.open(), mayEnd.passed)),
+        selfContained,
+      );
       await hasRead.passed;
 
       await bed.sql(setPrice);
-      const late = cache.wrap('toys/1', () => bed.read(price));
+      const late = cache.wrap('toys/1', () => bed.read(price), selfContained);
       await until(() => cache.stats().collapsed === 1);
       mayEnd.open();
 

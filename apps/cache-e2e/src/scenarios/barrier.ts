@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 
 import { createGate } from '@quorumkit/cache/testing';
 import { startHoldingProxy } from '../holding-proxy.js';
-import { runOnce, until } from '../test-bed.js';
+import { selfContained, runOnce, until } from '../test-bed.js';
 import { expectFreshAfter, type Scenario } from './scenario.js';
 
 const setPrice = 'update toys set price = 11';
@@ -19,7 +19,7 @@ export const barrierScenarios: readonly Scenario[] = [
     title: 'a write precedes a hit on Express, or of wrap',
     async run(bed) {
       const instance = await bed.start();
-      const wrap = (): Promise<unknown> => instance.cache.wrap('toys/1', () => bed.read(price));
+      const wrap = (): Promise<unknown> => instance.cache.wrap('toys/1', () => bed.read(price), selfContained);
       for (const value of prices) {
         await wrap();
         await bed.read(`update toys set price = ${value}`);
@@ -50,7 +50,7 @@ export const barrierScenarios: readonly Scenario[] = [
     title: 'get is called, which cannot wait for a poll',
     async run(bed) {
       const { cache } = await bed.start();
-      await cache.wrap('toys/1', () => bed.read(price));
+      await cache.wrap('toys/1', () => bed.read(price), selfContained);
       deepStrictEqual([cache.explain('toys/1').held, cache.get('toys/1')], ['value', undefined]);
     },
     bugs: [['serving/direct-read.js', '|| mode.needsConfirmation(entry)', '']],
@@ -71,7 +71,7 @@ export const barrierScenarios: readonly Scenario[] = [
       const proxy = await startHoldingProxy(bed);
       const pool = bed.newPool({ connectionString: proxy.url });
       const { cache } = await bed.start({ url: proxy.url });
-      const wrap = (): Promise<unknown> => cache.wrap('toys/1', () => bed.read(price, pool));
+      const wrap = (): Promise<unknown> => cache.wrap('toys/1', () => bed.read(price, pool), selfContained);
       await wrap();
 
       const held = proxy.holdResponseTo('quorumkit_cache.poll');
@@ -91,20 +91,27 @@ export const barrierScenarios: readonly Scenario[] = [
     async run(bed) {
       const { cache } = await bed.start();
       const [hasRead, mayEnd] = [createGate(), createGate()];
-      const slow = cache.wrap('toys/1', async () => {
-        const value = await bed.read(price);
-        hasRead.open();
-        await mayEnd.passed;
-        return value;
-      });
+      const slow = cache.wrap(
+        'toys/1',
+        async () => {
+          const value = await bed.read(price);
+          hasRead.open();
+          await mayEnd.passed;
+          return value;
+        },
+        selfContained,
+      );
       await hasRead.passed;
 
       await bed.sql(setPrice);
-      const late = cache.wrap('toys/1', () => bed.read(price));
+      const late = cache.wrap('toys/1', () => bed.read(price), selfContained);
       await until(() => cache.stats().collapsed === 1);
       mayEnd.open();
 
-      deepStrictEqual([await slow, await late, await cache.wrap('toys/1', () => bed.read(price))], [10, 11, 11]);
+      deepStrictEqual(
+        [await slow, await late, await cache.wrap('toys/1', () => bed.read(price), selfContained)],
+        [10, 11, 11],
+      );
     },
     bugs: [
       ['core/coherent-cache.js', 'readAt.get(group) ?? since', 'Infinity'],

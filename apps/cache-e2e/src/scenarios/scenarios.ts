@@ -2,6 +2,7 @@ import { attributionScenarios } from './attribution.js';
 import { barrierScenarios } from './barrier.js';
 import { brokenTriggerScenarios } from './broken-trigger.js';
 import { inputScenarios } from './input.js';
+import { jobScenarios } from './jobs.js';
 import { schemaScenarios } from './schema.js';
 import { sharingScenarios } from './sharing.js';
 import { TestBed, type Build, type Server } from '../test-bed.js';
@@ -11,6 +12,7 @@ export const scenarios: readonly Scenario[] = [
   ...barrierScenarios,
   ...attributionScenarios,
   ...sharingScenarios,
+  ...jobScenarios,
   ...inputScenarios,
   ...schemaScenarios,
   ...brokenTriggerScenarios,

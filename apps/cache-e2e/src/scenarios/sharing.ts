@@ -5,7 +5,7 @@ import { connect, createServer, Socket, type AddressInfo } from 'node:net';
 import pg from 'pg';
 
 import { createGate } from '@quorumkit/cache/testing';
-import type { TestBed } from '../test-bed.js';
+import { selfContained, type TestBed } from '../test-bed.js';
 import { expectFreshAfter, expectUncached, type Scenario } from './scenario.js';
 
 const price = 'select price from toys where id = 1';
@@ -143,10 +143,14 @@ export const sharingScenarios: readonly Scenario[] = [
       const [{ cache }, client] = [await bed.start(), await bed.session()];
       const isWaiting = createGate();
       let deliver: (value: unknown) => void = () => undefined;
-      const loading = cache.wrap('menus/1', async () => {
-        await bed.read(name);
-        return new Promise((resolve) => ((deliver = resolve), isWaiting.open()));
-      });
+      const loading = cache.wrap(
+        'menus/1',
+        async () => {
+          await bed.read(name);
+          return new Promise((resolve) => ((deliver = resolve), isWaiting.open()));
+        },
+        selfContained,
+      );
       await isWaiting.passed;
 
       client.query(price, (_, { rows }) => deliver(rows));

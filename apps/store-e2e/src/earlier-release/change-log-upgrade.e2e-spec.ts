@@ -81,10 +81,14 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
       apps.push(app);
       return async () => {
         let isHit = true;
-        const price = await app.get(build.CoherentCache).wrap('toys/price', () => {
-          isHit = false;
-          return valueOf('select price from toys');
-        });
+        const price = await app.get(build.CoherentCache).wrap(
+          'toys/price',
+          () => {
+            isHit = false;
+            return valueOf('select price from toys');
+          },
+          { tables: [] },
+        );
         return { price, isHit };
       };
     }

@@ -1,11 +1,12 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { type Entry, heldUnder } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
+import { isHit } from '../core/look-up.js';
 import { nextTick } from '../core/recent-changes.js';
 import type { Reader } from '../serving/cache-mode.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import { compareResults, inconclusive } from '../serving/difference.js';
-import type { FollowedDatabase } from '../serving/followed-database.js';
+import type { FollowedDatabase, TrackedTerms } from '../serving/followed-database.js';
 import { type ReadRequest, type HitDecision, type Served, countHit } from '../serving/read-request.js';
 import type { Payload } from '../serving/response/payload.js';
 import { compareWithFailure } from '../serving/verification.js';
@@ -16,7 +17,7 @@ export class DatabaseReads {
   private readonly unpolledLoads = new Set<CacheKey>();
 
   constructor(
-    private readonly store: Pick<CacheStore, 'state' | 'counters'>,
+    private readonly store: Pick<CacheStore, 'state' | 'counters' | 'scheduler'>,
     private readonly database: FollowedDatabase,
   ) {}
 
@@ -35,11 +36,13 @@ export class DatabaseReads {
     const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
     // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return reader.respond(given);
+    const isOutsideRequest = !isRoute && given.how.tables?.length !== 0 && !database.isInRequest;
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = nextTick(this.store.state.changes);
       const detail = isPaused ? 'paused' : isConfirmed ? undefined : 'database';
       try {
-        const served = await reader.respond({ ...given, isUnconfirmed: !isConfirmed, detail });
+        const request: ReadRequest = { ...given, isUnconfirmed: !isConfirmed, detail };
+        const served = await reader.respond(isOutsideRequest ? this.readOnly(request) : request);
         if (!isRoute) database.readEntry(served.entry, tick);
         return served;
       } finally {
@@ -51,7 +54,24 @@ export class DatabaseReads {
   checkHit(hit: HitDecision, request: ReadRequest, now: number, reader: Reader): Promise<Served> | undefined {
     if (!this.database.isCheckDue(hit.entry, now)) return undefined;
     if (this.database.isOnProbation(hit.entry)) return this.replaced(hit.entry, request, reader);
-    return hit.kind === 'hit' ? this.verified(countHit(this.store.counters, hit, now), request, reader) : undefined;
+    if (hit.kind !== 'hit' || (request.how as TrackedTerms).isOutsideRequest === true) return undefined;
+    return this.verified(countHit(this.store.counters, hit, now), request, reader);
+  }
+
+  /**
+   * Lets a caller outside an HTTP request use an entry, or a load in flight. Its own load may return rows of any age,
+   * so it is neither stored nor compared with an entry. It bypasses the cache, so that no request waits for it.
+   */
+  private readOnly(request: ReadRequest): ReadRequest {
+    const { state, scheduler } = this.store;
+    const held = heldUnder(state, request.key);
+    const isServed = held && isHit(state, held, scheduler.now()) && !this.database.isOnProbation(held);
+    const terms: TrackedTerms = { isOutsideRequest: true };
+    return {
+      ...request,
+      how: { ...request.how, ...terms },
+      isUncacheable: !isServed && !state.flights.has(request.key),
+    };
   }
 
   /** Compares a hit with a fresh load. After a mismatch, the request loads again. */

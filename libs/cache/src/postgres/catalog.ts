@@ -13,6 +13,7 @@ export interface CachingBlocker {
     | 'no_trigger'
     | 'write'
     | 'uncommitted'
+    | 'outside_request'
     | 'other_server'
     | 'unknown_server';
   readonly because: string;

@@ -39,17 +39,19 @@ export class RouteReports {
   private readonly lastLoads = new LruSlots<CacheKey, LastLoad>(keysMax);
 
   loaded(key: CacheKey, route: string, tables: readonly string[], blocker: CachingBlocker | undefined): RouteReport {
-    const report = this.reportOf(this.routes.size < routesMax || this.routes.has(route) ? route : 'other');
+    const report = this.reportOf(route);
     this.lastLoads.set(baseOf(key), { report, tables, blocker });
-    if (blocker === undefined) {
+    if (blocker === undefined)
       for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
-      return report;
-    }
     // An outage or a restart is not a fault of the route. `LogFollower` reports failed polls.
-    if (blocker.reason === 'unknown_server') return report;
+    else if (blocker.reason !== 'unknown_server') this.uncached(route, blocker);
+    return report;
+  }
+
+  uncached(route: string, blocker: CachingBlocker): void {
+    const report = this.reportOf(route);
     this.warn(report, blocker);
     report.uncached.set(blocker.reason, (report.uncached.get(blocker.reason) ?? 0) + 1);
-    return report;
   }
 
   warn({ route, logged }: RouteReport, { because }: CachingBlocker): void {
@@ -90,7 +92,8 @@ export class RouteReports {
     return { route: report?.route, tables, invalidatedBy, notCachedBecause: (blocker ?? pause ?? suspicion)?.because };
   }
 
-  private reportOf(route: string): RouteReport {
+  private reportOf(name: string): RouteReport {
+    const route = this.routes.size < routesMax || this.routes.has(name) ? name : 'other';
     let report = this.routes.get(route);
     if (report === undefined)
       this.routes.set(route, (report = { route, invalidations: new Map(), uncached: new Map(), logged: new Set() }));

@@ -110,7 +110,8 @@ export class CoherentCache {
    * - The entry depends on the tables that `load` reads. It also depends on those that its HTTP request has read so
    *   far, because `load` may use those rows, for example through an identity map. Pass `tables` to name such tables
    *   yourself, or `tables: []` if the queries of `load` are all that it uses.
-   * - Outside an HTTP request, earlier reads are not known, so read all data inside `load` or declare its tables.
+   * - Outside an HTTP request, as in a job, earlier reads are not known. The call can then be a hit, but its own result
+   *   is neither stored nor shared unless you pass `tables: []`.
    * - `load` may use a DataLoader. A batch runs its query for only one caller, so without `tables` the entry may depend
    *   on all watched tables.
    * - Inside a transaction that has written, this method only calls `load`. Outside HTTP requests, all callers bypass

@@ -15,6 +15,8 @@ export interface TrackedTerms extends DatabaseTerms {
   /** @internal */
   readonly inputsSince?: number | undefined;
   readonly route?: string | undefined;
+  /** True if the load may use rows that its caller read at an unknown time, so that its result belongs to that caller. */
+  readonly isOutsideRequest?: boolean | undefined;
 }
 
 /** The cache's interface to a database whose writes invalidate it. */
@@ -22,6 +24,8 @@ export interface FollowedDatabase {
   /** Whether the calling code is inside a database transaction that has modified data, or may have done so. */
   readonly isInWrite: boolean;
   readonly isInTransaction: boolean;
+  /** Whether the calling code belongs to an HTTP request that has not ended. */
+  readonly isInRequest: boolean;
   /**
    * Attributes to the HTTP request the database queries that `next` runs or, without `next`, those that the calling
    * code runs from here on.

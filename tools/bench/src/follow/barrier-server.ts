@@ -35,7 +35,7 @@ async function timeBarriers(seconds: number): Promise<BarrierRound> {
   };
   const micros = await meanMicros(seconds, () => {
     calls += 1;
-    return cache.wrap('counters/0', load);
+    return cache.wrap('counters/0', load, { tables: [] });
   });
   return { micros, calls, misses };
 }

@@ -74,6 +74,11 @@ export class ReadScope {
     return this.transactions.size > 0 || this.outer?.isInTransaction === true;
   }
 
+  /** The outermost scope is that of a request or of the background, which never counts as running. */
+  get isInRequest(): boolean {
+    return this.outer?.isInRequest ?? this.isRunning();
+  }
+
   outermost(except: ReadScope): ReadScope {
     return this.outer === undefined || this.outer === except ? this : this.outer.outermost(except);
   }
