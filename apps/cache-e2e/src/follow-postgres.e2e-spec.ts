@@ -113,6 +113,19 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect(text).toContain('cache_database_up{cache="cache"} 1');
   });
 
+  it('advises declaring tables for a function that may read them, but not for one that generates values', async () => {
+    await bed.sql(`create sequence tickets; create view lots as select random() from toys;
+      create function random_toy() returns int language sql as 'select min(id) from toys'`);
+    const generated = { dice: 'select random()', id: 'select gen_random_uuid()', ticket: `select nextval('tickets')` };
+    const routes = { ...generated, lots: 'table lots', own: 'select random_toy()' };
+    const { get } = await bed.start({ routes });
+
+    for (const route of Object.keys(routes)) await get(route);
+
+    expect(bed.logged(/is not cached, because it calls/)).toHaveLength(5);
+    expect(bed.logged(/is not cached.*tables/)).toEqual([expect.stringMatching(/^Shop.own /)]);
+  });
+
   it("caches a route that calls an SQL function if the route declares the function's tables", async () => {
     await bed.sql(`create function total() returns bigint stable language sql as 'select sum(price) from toys'`);
     const { get, warm } = await bed.start({ routes: { total: { handler: 'select total()', tables: ['toys'] } } });

@@ -216,8 +216,15 @@ function relationBlocker(relation: RelationFacts): CachingBlocker | undefined {
   };
 }
 
+/** The functions of PostgreSQL and its usual extensions whose result changes without a write to a table. */
+const generators =
+  /^(random(_normal)?|gen_(random_\w+|salt)|uuid(v\d|_generate_\w+)|array_(shuffle|sample)|(next|curr|last|set)val)$/;
+
 function callBlocker(name: string): CachingBlocker {
-  return { reason: 'function', because: `it calls ${name}, which may access any table. ${declareTables}` };
+  const effect = generators.test(name)
+    ? 'whose result can differ on every call. Call it outside the cached code, or do not cache the result'
+    : `which may access any table. ${declareTables}`;
+  return { reason: 'function', because: `it calls ${name}, ${effect}` };
 }
 
 function clockBlockers(calls: readonly string[]): CachingBlocker[] {
