@@ -13,11 +13,11 @@ export interface HoldingProxy {
   holdResponseTo(text: string): Promise<() => void>;
 }
 
-export async function startHoldingProxy(bed: TestBed): Promise<HoldingProxy> {
+export async function startHoldingProxy(bed: TestBed, target = bed.url): Promise<HoldingProxy> {
   const sockets = new Set<Socket>();
   let awaited: { readonly text: string; readonly hold: (release: () => void) => void } | undefined;
   const relay = createServer((client) => {
-    const server = connect(Number(new URL(bed.url).port), '127.0.0.1');
+    const server = connect(Number(new URL(target).port), '127.0.0.1');
     for (const socket of [client, server]) {
       sockets.add(socket);
       socket.on('error', () => socket.destroy()).on('close', () => [client, server].map((each) => each.destroy()));

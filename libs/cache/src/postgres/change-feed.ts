@@ -16,11 +16,18 @@ const catalogTimeoutMs = 10_000;
 /** The result of the SQL function `quorumkit_cache.poll`, which reads the log of table writes. */
 interface Poll {
   readonly snapshot: string;
-  /** Identifies the change log. The value changes after a restart, a failover, or a replacement of the log. */
+  /** Identifies the change log. The value changes after a restart, a crash, a failover, or a replacement of the log. */
   readonly log: string;
   readonly generation: number;
   readonly relations: readonly string[];
 }
+
+/**
+ * Crash recovery keeps the server's start time, and a pooler hides it from the cache's connections, but it resets the
+ * statistics. Before PostgreSQL 15, reading them would make each poll wait for the statistics collector.
+ */
+const lastRecovery = `case when pg_catalog.current_setting('server_version_num')::int >= 150000
+  then extract(epoch from pg_catalog.pg_stat_get_bgwriter_stat_reset_time())::text end`;
 
 export interface ChangeListener {
   changed(tables: readonly string[]): void;
@@ -123,7 +130,9 @@ export class ChangeFeed {
   private async readLog(): Promise<void> {
     const { previous, connection } = this;
     const snapshot = previous === undefined ? 'null' : `'${previous.snapshot.replace(/[^\d:,]/g, '')}'`;
-    const poll = await connection.run<Poll>(`select quorumkit_cache.poll(${snapshot})`, pollTimeoutMs);
+    const sql = `select pg_catalog.json_build_array(quorumkit_cache.poll(${snapshot}), ${lastRecovery})`;
+    const [found, recoveredAt] = await connection.run<[Poll, string | null]>(sql, pollTimeoutMs);
+    const poll = { ...found, log: `${found.log} ${recoveredAt}` };
     this.previous = { ...poll, losses: connection.losses };
     this.polls += 1;
     // A new change log may mean that the database was restored and its tables have new OIDs, so look them up again.

@@ -29,8 +29,9 @@ import type { TableSelection } from './sql/table-selection.js';
  *
  * **Emptying.** Any change to a table's definition, a view, a function, a policy, a trigger, a privilege or a role
  * empties the cache, as does `TRUNCATE`. Temporary tables and indexes on their own do not. An instance also empties its
- * cache after a lost connection, a restart or failover of the server, a restore, or a pause during which the log was
- * trimmed twice. Behind a pooler, a crash recovery that fits between two polls can go unnoticed.
+ * cache after a lost connection, a crash, restart or failover of the server, a restore, a reset of the server's
+ * `bgwriter` statistics, or a pause during which the log was trimmed twice. With PostgreSQL 13 or 14 behind a pooler, a
+ * crash recovery that fits between two polls can go unnoticed.
  *
  * **The change log.** Each transaction adds one row to the change log, and uses one more transaction ID, for each table
  * that it writes.
