@@ -27,8 +27,6 @@ interface EntryFacts {
   readonly groups: readonly CacheKey[];
   /** @internal The keys that the entry was built from. Invalidating one of them removes the entry. */
   readonly sources?: Sources | undefined;
-  /** @internal The longest lifetime of an entry that is built from this one and has no `ttlMs` of its own. */
-  readonly dependentTtlMs?: number | undefined;
   readonly scope: EntryScope;
   /** The size that counts towards `maxBytes`. */
   readonly bytes?: number;

@@ -281,8 +281,8 @@ interface LoadFacts {
    */
   readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
   readonly sources?: Sources | undefined;
-  /** @internal */
-  readonly dependentTtlMs?: number | undefined;
+  /** The latest time at which the entry expires, whatever its TTL. */
+  readonly expiresAt?: number | undefined;
   readonly keep?: RetentionOptions | undefined;
   /** The size that counts towards `maxBytes`. `Infinity` prevents the entry from being stored. */
   readonly bytes?: number | undefined;
@@ -451,7 +451,7 @@ function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: Lo
     result.kind === 'value'
       ? Math.min(ttlMs ?? Infinity, limits.maxTtlMs)
       : Math.min(negativeTtlMs ?? Infinity, limits.negativeTtlMs);
-  const freshUntil = now + lifetimeMs;
+  const freshUntil = Math.min(now + lifetimeMs, result.expiresAt ?? Infinity);
   const facts = {
     version: result.version,
     // The value was read no earlier than the start of its load, so its age counts from then. Its TTL counts from now.
@@ -462,7 +462,6 @@ function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: Lo
     groups: result.groups ?? noGroups,
     scope,
     ...(result.sources !== undefined && { sources: result.sources }),
-    ...(result.dependentTtlMs !== undefined && { dependentTtlMs: result.dependentTtlMs }),
     ...(result.bytes !== undefined && { bytes: result.bytes }),
   };
   return result.kind === 'value' ? { kind: 'value', value: result.value, ...facts } : { kind: 'absence', ...facts };

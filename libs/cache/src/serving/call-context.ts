@@ -11,8 +11,10 @@ import { compareVersions, newerOf, type Version } from '../core/version.js';
 export class LoadScope {
   readonly groups: string[] = [];
   readonly sources = new Map<CacheKey, number>();
-  /** The shortest `ttlMs` of the `wrap` calls that the load has used. */
+  /** The shortest `ttlMs` of the load's `wrap` calls. It also covers those that produce no entry. */
   inheritedTtlMs: number | undefined;
+  /** The earliest time at which an entry that the load has read expires. */
+  expiresAt = Infinity;
   private oldest: Version | undefined;
 
   /**

@@ -100,9 +100,8 @@ export class CoherentCache {
    * {@link absent} instead, and this method returns the value inside, or `undefined` for an absence. In all other
    * respects, including the errors, this method behaves like {@link CoherentCache.fetch}.
    *
-   * A route or an outer `wrap` without its own `ttlMs` lives at most the shortest `keep.ttlMs` of the calls that it has
-   * used, counted from when it is stored. With a `keep.ttlMs` of 10 s, a route can therefore serve a value for up to
-   * 20 s after it was loaded.
+   * The entry of a route or of an outer `wrap` expires no later than the entries that its load has read, unless it has
+   * its own `ttlMs`.
    *
    * If the cache follows PostgreSQL, the result reflects every transaction that committed before the call, and these
    * rules apply:

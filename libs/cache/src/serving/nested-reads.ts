@@ -25,7 +25,7 @@ export function beginNestedRead(runtime: CacheRuntime, key: CacheKey): EndRead |
   return (entry) => {
     if (entry === undefined) return;
     innermost.read(runtime, entry);
-    innermost.inheritTtl(entry.dependentTtlMs);
+    inheritExpiry(runtime, entry.freshUntil, innermost);
     // The entry was current when this read began, so its own reads count from then at the earliest.
     for (const [source, sourceReadAt] of entry.sources ?? []) add(load, source, Math.max(readAt, sourceReadAt));
   };
@@ -35,6 +35,14 @@ export function beginNestedRead(runtime: CacheRuntime, key: CacheKey): EndRead |
 export function inheritSources(runtime: CacheRuntime, sources: Sources | undefined): void {
   const load = currentLoadFor(runtime);
   for (const [key, readAt] of sources ?? []) add(load, key, readAt);
+}
+
+/** Lets a load's result expire by this time on the clock of `runtime`. The load may be for a cache with another clock. */
+export function inheritExpiry({ scheduler }: CacheRuntime, expiresAt: number, load = currentLoad()): void {
+  if (load === undefined) return;
+  const clock = (load.cache as CacheRuntime).scheduler;
+  const at = clock === scheduler ? expiresAt : expiresAt - scheduler.now() + clock.now();
+  if (at < load.expiresAt) load.expiresAt = at;
 }
 
 function add(load: LoadScope | undefined, key: CacheKey, readAt: number): void {

@@ -11,7 +11,7 @@ import type { Payload } from './response/payload.js';
 import { BufferedStream } from './response/streamed-body.js';
 import { callerHeadersOf, toResult } from './load-result.js';
 import type { Loaded } from './loaded.js';
-import { dependentTtlOf, type LookUp } from './look-up-terms.js';
+import type { LookUp } from './look-up-terms.js';
 
 export type PerformedLoad = LoadResult<Payload> & {
   readonly isUncacheable?: boolean;
@@ -67,7 +67,7 @@ export async function performLoad(
         groups,
         sources: scope.sources,
       }),
-      dependentTtlMs: dependentTtlOf(how, scope.inheritedTtlMs),
+      expiresAt: how.keep?.ttlMs === undefined ? scope.expiresAt : undefined,
     };
     const performed =
       tracked === undefined ? { ...result, version: scope.versionOf(result.version) } : withReads(result, tracked);

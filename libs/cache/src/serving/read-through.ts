@@ -41,7 +41,7 @@ import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
 import { loadInTime } from './load-in-time.js';
 import { dependentTtlOf, type LookUp } from './look-up-terms.js';
-import { beginNestedRead, inheritSources, type EndRead } from './nested-reads.js';
+import { beginNestedRead, inheritExpiry, inheritSources, type EndRead } from './nested-reads.js';
 import { reasonOf, type OutcomeReason } from './past-requests.js';
 import type { PerformedLoad } from './perform-load.js';
 import { counterOf, type ForwardDetail } from './served-as.js';
@@ -211,7 +211,8 @@ export class ReadThrough implements Reader {
           groups,
           scope: how.keep?.scope ?? 'shared',
           readAt: now,
-          freshUntil: now,
+          // The entry is not stored, but a calling load inherits its expiry.
+          freshUntil: Math.min(scheduler.now() + (result.keep?.ttlMs ?? Infinity), result.expiresAt ?? Infinity),
           revalidatedUntil: now,
           onErrorUntil: now,
         },
@@ -310,6 +311,7 @@ export class ReadThrough implements Reader {
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       inheritSources(this.runtime, scope?.sources);
       currentLoad()?.inheritTtl(dependentTtlOf(how, scope?.inheritedTtlMs));
+      if (how.keep?.ttlMs === undefined) inheritExpiry(this.runtime, scope?.expiresAt ?? Infinity);
       currentLoad()?.groups.push(...(scope?.groups.filter((name) => typeof name === 'string') ?? []));
       const now = scheduler.now();
       // Without the mode's confirmation, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
