@@ -143,6 +143,37 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
 describe('mutate() on a cache that runs on several instances', () => {
   const keys = (count: number) => Array.from({ length: count }, (_, at) => `shelves/${at}`);
 
+  it('is acknowledged if it is nested, and invalidates again when the outer write ends', async () => {
+    const { writer, reader } = await twoInstances();
+
+    const afterInner = await writer.mutate('orders/1', async () => {
+      await writer.mutate('toys/tux', () => undefined);
+      return reader.wrap('toys/tux', () => 11);
+    });
+
+    expect([afterInner, reader.get('toys/tux')]).toEqual([11, undefined]);
+  });
+
+  it.each([
+    ['is still running', true, 12],
+    ['has ended meanwhile', false, expect.objectContaining({ code: 'cache_change_unacknowledged' })],
+  ])('reports a missing acknowledgement only as the outermost call: the outer one %s', async (_, waits, outcome) => {
+    const { time, link, writer } = await twoInstances();
+    let inner: Promise<unknown> | undefined;
+    const cutCable = () => ((link.failure = new Error('the cable is cut')), 12);
+
+    const outer = caught(
+      writer.mutate('orders/1', () => {
+        inner = caught(writer.mutate('toys/tux', cutCable));
+        return waits ? inner : new Promise((resolve) => time.after(100, () => resolve(0)));
+      }),
+    );
+    await time.advance(0);
+    await time.advance(11_000);
+
+    expect([await inner, await outer]).toEqual([outcome, expect.objectContaining({ keys: ['orders/1', 'toys/tux'] })]);
+  });
+
   it('does not wait for an instance that has shut down gracefully', async () => {
     const { link, reader, follower } = await twoInstances();
     await follower.instance.leave();

@@ -133,10 +133,13 @@ export class Changes {
     for (const key of change.keys) dropKey(this.store, key, 'manual');
     const outer = running(change.outer);
     if (outer !== undefined) {
-      // The enclosing write may be a transaction that commits later, so the keys are invalidated when it ends.
+      // The enclosing write may be a transaction that commits later, so the keys are invalidated again when it ends.
       this.extend(outer, change.keys);
       if (outer.innerIds.length < openKeysMax) outer.innerIds.push(...ended);
-      return undefined;
+      // This call may only have inherited the async context of the other, so its caller needs an acknowledgement too.
+      const failure = await this.reports.invalidate(change.keys, []);
+      // An error would roll the enclosing transaction back. The enclosing write reports a failure when it ends.
+      return running(outer) === undefined ? failure : undefined;
     }
     const { overlap, keys } = change;
     const failure = await (overlap ? this.overlaps.end(overlap, keys, ended) : this.reports.invalidate(keys, ended));

@@ -134,8 +134,8 @@ export class CoherentCache {
    * Runs a write to the application's own data, and then invalidates the keys.
    *
    * Once this method resolves, no later read of those keys returns data from before the write. With
-   * `acrossInstances()`, this guarantee covers all instances. If calls are nested, it applies once the outermost call
-   * resolves.
+   * `acrossInstances()`, this guarantee covers all instances. The keys of a nested call are invalidated again when the
+   * outermost call ends, because that may be a transaction. Only the outermost call throws `ChangeUnacknowledgedError`.
    *
    * If `change` throws, the keys are still invalidated, because part of the write may have happened. This method then
    * rejects with that error.

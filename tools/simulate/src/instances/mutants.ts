@@ -159,8 +159,8 @@ export const instanceMutants = mutantsIn(
       name: 'nested-write-invalidates-early',
       likelySeed: 16,
       where: 'interleaved',
-      description: 'A nested write invalidates its keys before the outer write commits.',
-      rule: 'The outermost write sends the invalidations.',
+      description: 'A nested write invalidates its keys only before the outer write commits.',
+      rule: 'The outermost write repeats the invalidations.',
       edits: [['changes.js', 'const outer = running(change.outer);', 'const outer = undefined;']],
     },
     {
@@ -174,7 +174,7 @@ export const instanceMutants = mutantsIn(
       name: 'inner-invalidate',
       likelySeed: 24,
       description: 'A call of invalidate inside a write is not repeated after the commit.',
-      rule: 'The outermost write sends the invalidations.',
+      rule: 'The outermost write repeats the invalidations.',
       edits: [['changes.js', 'this.extend(outer, [key]);', ';']],
     },
     {
