@@ -3,7 +3,8 @@
  *
  * The collection must not be empty, and contains no slash. The name may contain any character, including slashes. A key
  * has at most 512 characters. Only identical keys share an entry. An invalidation also covers other spellings of the
- * name: it ignores letter case, Unicode form, the notation of integers, as in `007`, and the hyphens of a UUID.
+ * name: it ignores percent-encoding, letter case, Unicode form, the notation of integers, as in `007`, and the hyphens of
+ * a UUID.
  *
  * In an invalidation, a key can cover several entries:
  *

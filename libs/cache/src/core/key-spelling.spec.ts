@@ -12,6 +12,10 @@ it.each([
   [['7/parts:3', '07/Parts:03']],
   [['maker-7', 'maker-007']],
   [['caf\u00e9', 'CAFE\u0301']],
+  [['Würfel 7', 'W%C3%BCrfel%207', 'w%c3%bcrfel%20007']],
+  [['a/b@c', 'a%2Fb%40c']],
+  [['100%', '100%25']],
+  [['%E4 ü', '%25E4%20%C3%BC']],
 ])('gives the names %j one invalidation target', (names) => {
   expect(new Set(names.map((name) => targetOf(`toys/${name}`))).size).toBe(1);
 });
@@ -22,8 +26,20 @@ it('keeps different IDs, and the whole collection, apart', () => {
   expect(new Set(names.map((name) => targetOf(`toys/${name}`))).size).toBe(names.length);
 });
 
+it('gives a name and its percent-encoded spelling one target, which is not a variant', () => {
+  const names = fc.string({ unit: fc.constantFrom(...'%%0027aA5ü /', '%0A', '%C3') });
+
+  fc.assert(
+    fc.property(names, (name) => {
+      expect(targetOf(`toys/${encodeURIComponent(name)}`)).toBe(targetOf(`toys/${name}`));
+      expect(targetOf(`toys/${name}`)).not.toContain('\n');
+    }),
+    { numRuns: 2_000 },
+  );
+});
+
 it('maps a target to itself', () => {
-  const names = fc.array(fc.constantFrom(...'007exXİ+-./: {}', uuid)).map((parts) => parts.join(''));
+  const names = fc.array(fc.constantFrom(...'007exXİ+-./: {}%a', uuid)).map((parts) => parts.join(''));
 
   fc.assert(fc.property(names, (name) => targetOf(targetOf(`toys/${name}`)) === targetOf(`toys/${name}`)));
 });

@@ -53,6 +53,7 @@ export const spellings = {
   'the same ID': (number) => [`${number}`, `${number}`],
   'a reader with leading zeros': (number) => [`00${number}`, `${number}`],
   'a writer with leading zeros': (number) => [`${number}`, `00${number}`],
+  'a writer with percent-encoding': (number) => [uuid(number), uuid(number).replace('-', '%2D')],
   'a reader with a UUID in capitals': (number) => [uuid(number).toUpperCase(), uuid(number)],
   'a writer with a UUID in capitals': (number) => [uuid(number), uuid(number).toUpperCase()],
   'a reader with a UUID without hyphens': (number) => [uuid(number).replaceAll('-', ''), uuid(number)],
