@@ -25,9 +25,7 @@ export { CacheInterceptor } from './interceptor/cache.interceptor.js';
 export type { CacheMismatch } from './serving/cache-settings.js';
 export type { CoherentCacheOptions, KeepingOptions, OwnDataCacheOptions } from './serving/cache-options.js';
 export type { CacheExplanation, CacheStats } from './serving/cache-report.js';
-export { FastPathRefusedError, UnknownFastRouteError } from './fast-path/fast-path-errors.js';
 export { formatMinimumVersion } from './interceptor/minimum-version.js';
-export { createRawFastPath, type RawFastRoute } from './fast-path/raw-fast-path.js';
 export {
   Cached,
   type CachedOptions,

@@ -1,3 +1,4 @@
+import type { PipeTransform } from '@nestjs/common';
 import { parsePage, parseProductName, type ProductName } from '@toystore/contracts';
 import { ParsedBy, ProblemError } from '@toystore/service';
 import { IsOptional } from 'class-validator';
@@ -8,6 +9,15 @@ export class ProductParams {
   @ParsedBy(parseProductName, (name) => unknownProduct(String(name)))
   readonly name!: ProductName;
 }
+
+/** Parses a name as `ProductParams` does. It runs on every hit of the cache, and is cheaper than validating a class. */
+export const productNamePipe: PipeTransform<string, ProductName> = {
+  transform(raw) {
+    const name = parseProductName(raw);
+    if (name === undefined) throw unknownProduct(raw);
+    return name;
+  },
+};
 
 export class ProductListQuery {
   @IsOptional()

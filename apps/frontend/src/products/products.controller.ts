@@ -2,13 +2,14 @@ import { CacheKey } from '@nestjs/cache-manager';
 import { Controller, Get, Headers, Param, Query, Req, Res, UseInterceptors } from '@nestjs/common';
 import { ApiExcludeEndpoint, ApiTags } from '@nestjs/swagger';
 import { Cached, CacheInterceptor } from '@quorumkit/cache';
-import { headerNames, type ProductList } from '@toystore/contracts';
+import { headerNames, type ProductList, type ProductName } from '@toystore/contracts';
 import { productKeyInPath } from '@toystore/domain/products';
 import { holds as matchesEtag } from '@toystore/service/pages';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { listHeaders } from './list-headers.js';
 import { productView } from './product-mapping.js';
-import { ProductListQuery, ProductParams } from './product-params.js';
+import { ProductListQuery, productNamePipe } from './product-params.js';
+import { ProductTagInterceptor } from './product-tag.interceptor.js';
 import { ApiGetProduct, ApiListProducts } from './products.openapi.js';
 import { type ProductResult, ProductsService } from './products.service.js';
 import { unencodedSlash, unknownProduct } from './unknown-product.js';
@@ -42,7 +43,7 @@ export class ProductsController {
 
   @Get(':name')
   @SkipNestCache()
-  @UseInterceptors(CacheInterceptor)
+  @UseInterceptors(ProductTagInterceptor, CacheInterceptor)
   @Cached({
     key: ({ name }) => productKeyInPath(name),
     notFound: ({ name }) => unknownProduct(name),
@@ -52,7 +53,7 @@ export class ProductsController {
   })
   @ApiGetProduct()
   product(
-    @Param() { name }: ProductParams,
+    @Param('name', productNamePipe) name: ProductName,
     @Headers(headerNames.minCatalogSeq) minimumVersion: string | undefined,
   ): Promise<ProductResult> {
     return this.products.find(name, { hasMinimumVersion: minimumVersion !== undefined });

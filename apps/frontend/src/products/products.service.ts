@@ -9,12 +9,19 @@ import {
 } from '@toystore/contracts';
 import { ProblemError } from '@toystore/service';
 import { CatalogReader } from '../catalog/catalog-reader.js';
+import { entityTag } from './entity-tag.js';
 import { productView } from './product-mapping.js';
 import { SuggestionsService } from './suggestions.service.js';
 import { unknownProduct } from './unknown-product.js';
 
+/** A product's response, and the `ETag` that identifies it. */
+export interface TaggedProduct {
+  readonly body: ProductAnswer;
+  readonly etag: string;
+}
+
 /** A product or a "not found" result, with the catalog version at which it was read. */
-export type ProductResult = ReturnType<typeof versioned<ProductAnswer> | typeof absent>;
+export type ProductResult = ReturnType<typeof versioned<TaggedProduct> | typeof absent>;
 
 /** Reads products from the catalog. Both methods report a failure by throwing a `ProblemError`. */
 @Injectable()
@@ -43,8 +50,10 @@ export class ProductsService {
     if (suggestion !== undefined) throw unknownProduct(name, suggestion);
     const response = await this.catalog.product(name);
     switch (response.kind) {
-      case 'stock':
-        return versioned({ data: productView(response.stock) }, response.stock);
+      case 'stock': {
+        const body = { data: productView(response.stock) };
+        return versioned({ body, etag: entityTag(response.stock, JSON.stringify(body)) }, response.stock);
+      }
       case 'absent':
         if (response.similar === undefined) return absent(response);
         // A cached `absent` has no value, so it cannot carry a suggestion. That has a cache entry of its own.

@@ -86,9 +86,9 @@ export function variantOf(key: CacheKey, variant: string): CacheKey {
   return `${key}${variantSeparator}${variant}`;
 }
 
-/** Returns the variant of a key that belongs to one route. */
-export function routeVariantOf(key: CacheKey, route: number): CacheKey {
-  return variantOf(key, `route=${route}`);
+/** Returns the variant of a key that belongs to one route and one list of arguments. */
+export function routeVariantOf(key: CacheKey, call: string): CacheKey {
+  return variantOf(key, `route=${call}`);
 }
 
 export function collectionOf(key: CacheKey): string {

@@ -27,9 +27,19 @@ interface EntryFacts {
   readonly groups: readonly CacheKey[];
   /** @internal The keys that the entry was built from. Invalidating one of them removes the entry. */
   readonly sources?: Sources | undefined;
+  /** @internal Present if a route has loaded the entry. */
+  readonly approval?: Approval | undefined;
   readonly scope: EntryScope;
   /** The size that counts towards `maxBytes`. */
   readonly bytes?: number;
+}
+
+/** Whether the request that loaded an entry lets other requests use it. */
+export interface Approval {
+  /** Undefined until that request's interceptors have finished. */
+  isGiven?: boolean;
+  /** These are called at the decision. A promise would retain the request through its async context. */
+  readonly waiting: (() => void)[];
 }
 
 /**
@@ -98,8 +108,6 @@ export interface CoherentCacheState<V> {
   /** The number of loads that have timed out and have not ended yet. */
   fillsAbandoned: number;
   lastTicketId: number;
-  /** Counts every time an entry is stored. A recorded lookup miss (`Miss`) is valid while the count is unchanged. */
-  storedCount: number;
 }
 
 /** Creates an empty cache. `policy` evicts shared values only. "Not found" and per-user entries always use LRU. */
@@ -129,7 +137,6 @@ export function createCache<V>(
     fillsInFlight: 0,
     fillsAbandoned: 0,
     lastTicketId: 0,
-    storedCount: 0,
   };
 }
 

@@ -1,5 +1,12 @@
 import { canonicalKey, isEntryKey, isGroup, type CacheKey } from './cache-key.js';
-import { heldUnder, slotsOf, type CoherentCacheState, type Entry, type EntryScope } from './cache-state.js';
+import {
+  heldUnder,
+  slotsOf,
+  type Approval,
+  type CoherentCacheState,
+  type Entry,
+  type EntryScope,
+} from './cache-state.js';
 import type { FillFacts, StoreVerdict } from './coherence-rules.js';
 import { coverageOf } from './coverage.js';
 import { attemptsMax, type FillTicket } from './fill-ticket.js';
@@ -8,7 +15,7 @@ import { remove, removeDependents, store } from './held-entries.js';
 import { invariant } from './invariant.js';
 import { baseTargetOf } from './key-spelling.js';
 import { leaseInForce, sessionOf } from './lease.js';
-import { isHit, lookUp, type Miss } from './look-up.js';
+import { isHit } from './look-up.js';
 import { groupChangedSince, keyChangedSince, noteChange } from './recent-changes.js';
 import { outdatedFrom, type Sources } from './sources.js';
 import { classifyMiss } from './variant-miss.js';
@@ -67,21 +74,19 @@ export interface Arrival {
  *
  * @param minimum - The version of a write that the client has seen acknowledged. No older entry is served, even if the
  * invalidation has not arrived yet because the owner delivers it in the background.
- * @param miss - The miss that an earlier lookup for the same request found.
  */
 export function serve<V>(
   cache: CoherentCacheState<V>,
   key: CacheKey,
   now: number,
   minimum?: Version,
-  miss?: Miss,
   arrival?: Arrival,
 ): ServeDecision<V> {
   invariant(
     isEntryKey(key),
     `this key cannot have an entry, because it names a collection or a group, or is too long: ${key}`,
   );
-  const held = lookUp(cache, key, miss);
+  const held = heldUnder(cache, key);
   if (held !== undefined && isHit(cache, held, now, minimum)) {
     slotsOf(cache, held).touch(key);
     return { kind: 'hit', entry: held };
@@ -283,6 +288,7 @@ interface LoadFacts {
   readonly sources?: Sources | undefined;
   /** The latest time at which the entry expires, whatever its TTL. */
   readonly expiresAt?: number | undefined;
+  readonly approval?: Approval | undefined;
   readonly keep?: RetentionOptions | undefined;
   /** The size that counts towards `maxBytes`. `Infinity` prevents the entry from being stored. */
   readonly bytes?: number | undefined;
@@ -462,6 +468,7 @@ function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: Lo
     groups: result.groups ?? noGroups,
     scope,
     ...(result.sources !== undefined && { sources: result.sources }),
+    ...(result.approval !== undefined && { approval: result.approval }),
     ...(result.bytes !== undefined && { bytes: result.bytes }),
   };
   return result.kind === 'value' ? { kind: 'value', value: result.value, ...facts } : { kind: 'absence', ...facts };

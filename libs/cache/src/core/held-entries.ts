@@ -12,7 +12,6 @@ export function store<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Ent
   if (replaced !== undefined) unindex(cache, key, replaced);
   for (const others of [cache.values, cache.absences, cache.privates]) if (others !== slots) others.delete(key);
   if (baseTargetOf(key) !== key) cache.hasVariants = true;
-  cache.storedCount += 1;
   index(cache, key, entry);
   const evicted = slots.set(key, entry);
   if (evicted !== undefined) unindex(cache, evicted.key, evicted.value);
@@ -31,6 +30,19 @@ export function remove<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean 
   if (entry === undefined) return false;
   unindex(cache, key, entry);
   return slotsOf(cache, entry).delete(key);
+}
+
+/** Adds groups to an entry that has its own list of them, whether it is still held or not. */
+export function addGroups<V>(
+  cache: CoherentCacheState<V>,
+  key: CacheKey,
+  entry: Entry<V>,
+  groups: readonly CacheKey[],
+): void {
+  const isHeld = heldUnder(cache, key) === entry;
+  if (isHeld) unindex(cache, key, entry);
+  (entry.groups as CacheKey[]).push(...groups);
+  if (isHeld) index(cache, key, entry);
 }
 
 /**

@@ -14,7 +14,7 @@ export const bridgePrefix = '~keyv/';
  * remains, so that invalidating `a/b` also removes `a/b\nc`.
  */
 const escapedBreak = '\n\t';
-const unlistedVariant = /\n(?:route=\d+|literal$)/;
+const unlistedVariant = /\n(?:route=[^\n]*|literal$)/;
 
 /** Converts a key that the application has passed to `CoherentCache`. */
 export function storedKeyOf(key: CacheKey): StoredKey {
@@ -32,7 +32,7 @@ export function isRouteKey(key: CacheKey | undefined): key is CacheKey {
   return key !== undefined && isEntryKey(key) && storedKeyOf(key) === key;
 }
 
-/** Returns a stored key as applications see it. The number of its route means nothing outside this process. */
+/** Returns a stored key as applications see it. The variant of its route means nothing outside this process. */
 export function listedKeyOf(stored: CacheKey): CacheKey {
   return stored.replace(unlistedVariant, '').replaceAll(escapedBreak, '\n') as CacheKey;
 }

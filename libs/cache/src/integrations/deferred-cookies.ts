@@ -1,9 +1,14 @@
 // Session middleware and `@fastify/cookie` write `Set-Cookie` only when the response is sent.
 
-/** Returns the data of the request's session. The middleware itself moves the expiry in `session.cookie` forward. */
-export function sessionDataOf(request: object): object {
-  const { session, raw } = request as { readonly session?: object; readonly raw?: { readonly session?: object } };
-  return { ...(session ?? raw?.session), cookie: undefined };
+import { inspectProvider } from './inspect-provider.js';
+
+/** Returns the JSON of the request's session. The middleware itself moves the expiry in `session.cookie` forward. */
+export function sessionDataOf(request: object): unknown {
+  const { raw, session = raw?.session } = request as {
+    readonly session?: object;
+    readonly raw?: { readonly session?: object };
+  };
+  return session && inspectProvider(() => JSON.stringify({ ...session, cookie: undefined }), undefined);
 }
 
 /** Returns the cookies that `setCookie` of `@fastify/cookie` has added to the reply so far. */

@@ -3,8 +3,8 @@ import { OptionChecks } from '../calls/option-checks.js';
 import { CacheOptionsError } from '../calls/options-error.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { DatabaseTerms } from '../serving/look-up-terms.js';
+import { cachedMethod } from './cached-method.js';
 import { rememberHandler } from './path-key.js';
-import { unwrappingHandler } from './unwrapped-handler.js';
 
 /** The path parameters as the router decoded them. No pipe has validated them yet. */
 export type RouteParams = Readonly<Record<string, string>>;
@@ -12,8 +12,8 @@ export type RouteParams = Readonly<Record<string, string>>;
 export type RouteQuery = Readonly<Record<string, unknown>>;
 
 /**
- * The request that {@link CachedOptions.user} receives. Guards and middleware have already run, so it has the
- * properties that they added.
+ * The request that {@link CachedOptions.user} and {@link CachedOptions.inputs} receive. Middleware, guards and
+ * interceptors have already run, so it has the properties that they added.
  */
 export interface CachedRequest extends IncomingRequest {
   /** The user that the application's guard or authentication strategy has set. */
@@ -24,22 +24,21 @@ export interface CachedRequest extends IncomingRequest {
 /** The options of {@link Cached} for one route. All durations are in milliseconds. */
 export interface CachedOptions<R extends object = CachedRequest> extends DatabaseTerms {
   /**
-   * Computes the key of the response from the decoded path parameters and the query.
+   * Computes the key of the entry from the decoded path parameters and the query.
    *
    * By default, the key is the route's path with its parameters filled in, such as `toys/tux`, or `toys/index` for
    * `/toys`. Each URL then has its own entry under that key.
    *
    * Nest runs pipes after interceptors, so this function must validate and normalize the parameters itself, in the same
    * way as the handler does. If it returns `undefined`, the handler runs and nothing is cached. A query parameter
-   * affects the entry only if the function puts it in the key.
+   * affects the entry only if the function puts it in the key, or if the method receives it as an argument.
    *
    * A route needs this option if its path begins with a parameter or has a wildcard, if it has several paths, or if its
    * handler is inherited.
    *
-   * Routes and services that use one key are invalidated together, but a route serves only its own responses. The
-   * exception is a route that also has `ignoreHeaders: ['*']`, unless the cache follows a database. It shares its entry
-   * with other such routes, `wrap`, `fetch` and `set`, so they must all produce the same value, and its handler must not
-   * call `wrap` or `fetch` with that key. Each further host, and each language of nestjs-i18n, has its own entry.
+   * Routes and services that use one key are invalidated together, but never share an entry. Calls with different
+   * arguments have different entries, unless the route also has `ignoreHeaders: ['*']` and no wrapping decorator above
+   * `@Cached`. The two options together declare that the key determines the result.
    */
   readonly key?: (params: RouteParams, query: RouteQuery) => CacheKey | undefined;
   /** Creates the error to throw when the handler has returned {@link absent}. Default: Nest's `NotFoundException`. */
@@ -54,12 +53,11 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * `Cache-Control: private`. It requires the `user` option. Invalidating the key removes the entries of all users.
    * Default: `'shared'`.
    *
-   * The ETag of a private entry differs from that of every other user's entry. A private route cannot have
-   * `public: true` or `fastPath: true`.
+   * A private route cannot have `public: true`.
    */
   readonly scope?: 'shared' | 'private';
   /**
-   * Returns the ID of the user, for a route with `scope: 'private'`. It is called after the guards have run. If it
+   * Returns the ID of the user, for a route with `scope: 'private'`. It is called just before the method. If it
    * returns no ID, or one longer than 256 characters, the request bypasses the cache. You may declare the parameter
    * with your application's own request type.
    *
@@ -67,6 +65,16 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * include the tenant in the ID.
    */
   readonly user?: (request: R) => string | readonly string[] | number | null | undefined;
+  /**
+   * Returns the data that the result depends on besides the method's arguments, the URL and the headers in the key. Each
+   * value has its own entry. It is called just before the method, and must return data without functions or private
+   * state. Return `[]` if there is nothing else.
+   *
+   * A route needs this option or `user` if its method has `@Req()`, `@Res()`, `@Next()` or `@Session()`, or if its
+   * controller injects a request-scoped provider, because the cache cannot see what the method reads from those.
+   * Without either option, such a route runs uncached, with a warning at startup.
+   */
+  readonly inputs?: (request: R) => unknown;
   /**
    * The names of up to 8 request headers that the response depends on. They are sent in the `Vary` header, and are part
    * of the key even if they are well known or ignored. List such a header here if only an outer interceptor adds it to
@@ -82,19 +90,12 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly ignoreHeaders?: readonly string[];
   /**
-   * Response headers that every caller who shares the entry may receive, such as `X-Page`. The names are
-   * case-insensitive. Without this list, a response is neither stored nor shared if its load has set a header other
-   * than a content header, and one of these conditions holds:
+   * The response headers that the method sets, and that every caller who shares the entry may receive, such as
+   * `X-Total-Count`. They are stored with the result. The names are case-insensitive. If the method sets any other
+   * header, or appends to a header or removes one, its result is neither stored nor shared.
    *
-   * - The request has `Authorization`, `Cookie` or `user`.
-   * - The header's name contains `authorization`, `token`, `session`, `csrf`, `xsrf` or `jwt`, or has `auth` as a part
-   *   between hyphens.
-   *
-   * The content headers are `Content-*`, `Access-Control-*`, `*Cache-Control`, `ETag`, `Last-Modified`, `Expires`,
-   * `Pragma`, `Vary`, `Age`, `Date`, `Location`, `Link`, `Accept-Ranges`, `Server-Timing`, `X-Response-Time` and
-   * `X-Total-Count`. Headers from `@Header`, a middleware or a guard are set outside the load, so they need no listing.
-   *
-   * The option lifts only this rule, so a response with `Set-Cookie` is never shared.
+   * Headers from `@Header`, a middleware, a guard or an interceptor are set for every request, so they need no listing.
+   * A result with `Set-Cookie` is never shared, whatever this option lists.
    */
   readonly storeHeaders?: readonly string[];
   /**
@@ -117,13 +118,9 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly negativeTtlMs?: number;
   /**
-   * The time after expiry during which an entry is still served while it is reloaded in the background, from 0 to
-   * 86,400,000. It never applies to an invalidated entry, to a client that requires a newer version, or while the cache
-   * has no valid lease. Default: 0.
-   *
-   * The option is ignored if the handler sets headers or a status, because a load in the background has no response to
-   * set them on. It is also ignored if a decorator above `@Cached` wraps the method, because that load would outlive it.
-   * The same applies to the interceptors of a public route to which {@link CacheInterceptor} is bound automatically.
+   * The time after expiry during which an entry is still served while one request reloads it, from 0 to 86,400,000.
+   * That request waits for the new result, and receives the old one if the load fails. The option never applies to an
+   * invalidated entry, to a client that requires a newer version, or while the cache has no valid lease. Default: 0.
    */
   readonly staleWhileRevalidateMs?: number;
   /**
@@ -131,56 +128,31 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * error, such as a timeout. It ranges from 0 to 86,400,000. It never applies to an invalidated entry, to a client
    * that requires a newer version, or while the cache has no valid lease. Default: 0.
    *
+   * An interceptor after {@link CacheInterceptor} may turn an error into 403 or 404. On a route that has one, the option
+   * therefore applies only to an `HttpException` of 5xx and to the end of `fillTimeoutMs`.
+   *
    * While a followed database is unreachable, the route serves its last entry if the handler fails, and that entry may
    * be stale, because the cache cannot tell whether it is current.
    *
    * With this option and with `staleWhileRevalidateMs`, a request receives only an expired entry for its own headers.
    */
   readonly staleIfErrorMs?: number;
-  /**
-   * Where hits are served on Fastify.
-   *
-   * - By default, a hook serves them after the guards, provided that the cache is the route's only interceptor and
-   *   nothing on the route is request-scoped.
-   * - With `true`, a hook serves them before Nest's pipeline. The application fails at startup if that would skip a
-   *   guard or another interceptor.
-   * - With `false`, the interceptor serves all hits.
-   *
-   * On Express, the interceptor always serves them. It sends the stored JSON unless this option is `false`, or an outer
-   * interceptor, a replaced `res.json` or a JSON setting needs the value.
-   *
-   * The hook is `preHandler` by default, and `onRequest` with `true`. It serves only GET requests for fresh, shared
-   * entries, with the same headers and bytes as the interceptor. Earlier hooks and `onResponse` hooks still see every
-   * hit. It would skip `@Redirect`, `@Render`, custom serializers and later hooks such as `onSend`, so these are
-   * treated like another interceptor.
-   *
-   * A guard runs a second time if it rejects the request, so that exception filters produce the response. It also runs
-   * a second time if the entry was removed while the guard was running, or if the guard changed a header in the key.
-   * A guard that sets the content type, an `ETag` or a serializer runs twice for the first hit, and the interceptor
-   * serves the route from then on.
-   */
-  readonly fastPath?: boolean;
 }
 
 export const cachedMetadata = Symbol.for('@quorumkit/cache:cached');
 
-/** Where Fastify's route configuration carries the options of a cached route. */
-export const cachedRouteConfigKey = Symbol.for('@quorumkit/cache:cached-route');
-
-/** The key under which Nest's Fastify adapter looks for a route's configuration (its `RouteConfig` decorator). */
-const fastifyRouteConfig = '__fastify_route_config__';
-
 type CachedHandler = (...parameters: never[]) => unknown;
 
 /**
- * Caches the responses of a GET route. {@link CacheInterceptor} must be bound to the route, to its controller or
+ * Caches the results of a GET route's method. {@link CacheInterceptor} must be bound to the route, to its controller or
  * globally, unless the cache follows a database. Its position among the method's decorators does not affect the key.
  *
- * A hit skips the method and the wrapping decorators below this one. A wrapper above it, such as a permission check or a
- * tracing span, runs for every request, as do the route's pipes and interceptors. The route then has no fast path, and
- * leaves `ETag` to the framework. It runs uncached, with a warning, if the method returns neither a promise nor an
- * observable, or if the wrapper replaces its arguments. Only a wrapper's first call of the method in the request's async
- * context uses the cache. If the wrapper then throws, or makes the response unfit for sharing, the result is not shared.
+ * A hit skips the method and the wrapping decorators below this one, and nothing else. A wrapper above it, such as a
+ * permission check or a tracing span, runs for every request. Such a route runs uncached, with a warning, if the method
+ * returns neither a promise nor an observable. Only the first call of the method in a request uses the cache.
+ *
+ * The key includes a digest of the method's arguments, with their types and classes. A request bypasses the cache if
+ * an argument has a function, private state, a cycle or more than 2,000 values.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.
@@ -212,14 +184,13 @@ export function Cached<R extends object = CachedRequest>(options: CachedOptions<
     const name = `${target.constructor.name}.${String(propertyKey)}`;
     const frozen = checked(options as unknown as CachedOptions, `@Cached of ${name}`);
     if (descriptor.value === undefined) return;
-    descriptor.value = unwrappingHandler(descriptor.value, frozen);
+    descriptor.value = cachedMethod(descriptor.value, frozen, target, propertyKey);
     // The property is redefined here for callers that apply the decorator manually and then ignore the descriptor.
     Reflect.defineProperty(target, propertyKey, descriptor);
     // A later decorator may replace the function, so the options are recorded for the property.
     Reflect.defineMetadata(cachedMetadata, frozen, target, propertyKey);
     markHandler(target, propertyKey);
     rememberHandler(frozen, {
-      name,
       methodName: propertyKey,
       controller: target.constructor,
       decorated: descriptor.value,
@@ -234,11 +205,7 @@ export function Cached<R extends object = CachedRequest>(options: CachedOptions<
 export function markHandler(prototype: object, propertyKey: string | symbol): void {
   const options = Reflect.getOwnMetadata(cachedMetadata, prototype, propertyKey) as CachedOptions | undefined;
   if (options === undefined) return;
-  const handler = Reflect.get(prototype, propertyKey) as object;
-  Reflect.defineMetadata(cachedMetadata, options, handler);
-  if (options.fastPath === false) return;
-  const config = Reflect.getMetadata(fastifyRouteConfig, handler) as object | undefined;
-  Reflect.defineMetadata(fastifyRouteConfig, { ...config, [cachedRouteConfigKey]: options }, handler);
+  Reflect.defineMetadata(cachedMetadata, options, Reflect.get(prototype, propertyKey) as object);
 }
 
 const dayMs = 86_400_000;
@@ -248,17 +215,14 @@ function checked(options: CachedOptions, where: string): CachedOptions {
   const check = new OptionChecks();
   const isPrivate = check.oneOf('scope', options.scope, ['shared', 'private'], 'shared') === 'private';
   const vary = options.vary?.map((name) => check.text('vary', name, fieldName, 'a list of header names').toLowerCase());
-  check.must(options.key === undefined || typeof options.key === 'function', 'key must be a function');
+  for (const name of ['key', 'inputs'] as const)
+    check.must(options[name] === undefined || typeof options[name] === 'function', `${name} must be a function`);
   check.must((vary?.length ?? 0) <= 8, 'vary must name at most 8 headers');
   check.must(
     isPrivate === (typeof options.user === 'function'),
     `user and scope: 'private' must be set together: only the user function identifies whose response is cached`,
   );
   check.must(!isPrivate || options.public !== true, `scope: 'private' and public: true contradict each other`);
-  check.must(
-    !isPrivate || options.fastPath !== true,
-    `scope: 'private' and fastPath: true contradict each other: the user is known only after the guards have run`,
-  );
   for (const name of ['ttlMs', 'negativeTtlMs'] as const)
     check.integer(name, options[name], { min: 1, max: dayMs, fallback: dayMs });
   for (const name of ['staleWhileRevalidateMs', 'staleIfErrorMs'] as const)

@@ -1,6 +1,6 @@
 import { HEADERS_METADATA } from '@nestjs/common/constants.js';
 
-export type DeclaredHeader = readonly [name: string, value: string | (() => string)];
+type DeclaredHeader = readonly [name: string, value: string | (() => string)];
 
 /** Returns the headers that `@Header` declares on a handler, with their names in lower case. */
 export function declaredHeaders(handler: object): readonly DeclaredHeader[] {
@@ -11,15 +11,8 @@ export function declaredHeaders(handler: object): readonly DeclaredHeader[] {
   return written.map(({ name, value }) => [name.toLowerCase(), value] as const);
 }
 
-const cacheControls = new WeakMap<object, DeclaredHeader[1] | 'none'>();
-
 /** Returns the `Cache-Control` value that `@Header` declares on a handler, if there is one. */
 export function declaredCacheControl(handler: object): string | undefined {
-  let declared = cacheControls.get(handler);
-  if (declared === undefined) {
-    declared = declaredHeaders(handler).findLast(([name]) => name === 'cache-control')?.[1] ?? 'none';
-    cacheControls.set(handler, declared);
-  }
-  if (declared === 'none') return undefined;
+  const declared = declaredHeaders(handler).findLast(([name]) => name === 'cache-control')?.[1];
   return typeof declared === 'function' ? declared() : declared;
 }

@@ -40,7 +40,7 @@ describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) =
     @Controller('report')
     @UseInterceptors(CacheInterceptor)
     class Reports {
-      @Get() @Cached() find(@Req() request: { raw?: never }, @Res({ passthrough: true }) reply: { raw?: never }) {
+      @Get() @Cached({ inputs: () => [] }) find(@Req() request: { raw?: never }, @Res({ passthrough: true }) reply: { raw?: never }) {
         return ++runs === 1 ? firstRun(request.raw ?? (request as never), reply.raw ?? (reply as never)) : laterRun();
       }
     }
@@ -118,13 +118,13 @@ describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) =
     expect([await connected, runs()]).toMatchObject([[{ status: 500 }, { status: 500 }], 4]);
   });
 
-  it('is stored if it succeeds', async () => {
-    const { get, leave, waiting, runs } = await start((_, response) => once(response, 'close').then(() => 'first'));
+  it('is not stored, because it may be partial, and one waiting request takes its place', async () => {
+    const { get, leave, waiting, runs } = await start((_, response) => once(response, 'close').then(() => 'partial'));
 
     leave();
 
-    expect([...(await waiting), await get('/report')].map(({ body }) => body)).toEqual(['first', 'first', 'first']);
-    expect(runs()).toBe(1);
+    expect([...(await waiting), await get('/report')].map(({ body }) => body)).toEqual(['later', 'later', 'later']);
+    expect(runs()).toBe(2);
   });
 
   it('differs from one whose client stays, which shares its failure', async () => {
@@ -166,7 +166,7 @@ describe.each(adapters)("a request that waits for another user's load and discon
     @Controller('report')
     @UseInterceptors(sharing, CacheInterceptor)
     class Reports {
-      @Get() @Cached({ public: true }) async find(@Res({ passthrough: true }) reply: unknown) {
+      @Get() @Cached({ public: true, inputs: () => [] }) async find(@Res({ passthrough: true }) reply: unknown) {
         counts.runs += 1;
         await gate.passed;
         throw await fail({

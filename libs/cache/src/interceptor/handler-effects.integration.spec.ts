@@ -60,7 +60,7 @@ async function start(platform: string, { options, prepare, handler }: Setup) {
   @Controller('toys')
   @UseInterceptors(CacheInterceptor)
   class ToysController {
-    @Get() @Cached(options) async list(@Req() request: Request, @Res({ passthrough: true }) reply: Reply) {
+    @Get() @Cached({ inputs: () => [], ...options }) async list(@Req() request: Request, @Res({ passthrough: true }) reply: Reply) {
       return versioned(await handler(request, reply), { epoch: 1, sequence: 1 });
     }
   }
@@ -174,20 +174,16 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
     expect(warn.mock.calls).toEqual([[expect.stringContaining(`${name}.total`)]]);
   });
 
-  it('does not store the body of an error that a background load reports by its status', async () => {
-    const gate = createGate();
+  it('does not store the body of an error that a reload reports by its status', async () => {
     let runs = 0;
-    const { get, scheduler, loadsEnded } = await start(platform, {
+    const { get, scheduler } = await start(platform, {
       options: { ttlMs: 100, staleWhileRevalidateMs: 1000 },
-      handler: (_, reply) => (++runs === 2 ? gate.passed.then(() => (reply.status(503), ['down'])) : ['tux']),
+      handler: (_, reply) => (++runs === 2 ? (reply.status(503), ['down']) : ['tux']),
     });
     await get();
     await scheduler.advance(200);
-    await get();
-    gate.open();
-    await loadsEnded();
 
-    expect(await get()).toMatchObject({ status: 200, body: '["tux"]' });
+    expect([await get(), await get()]).toMatchObject([{ status: 503 }, { status: 200, body: '["tux"]' }]);
   });
 
   it('does not serve GET the empty body that the handler returned for HEAD', async () => {
@@ -218,28 +214,6 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
     expect(await pages).toMatchObject([{ status: thrown }, { status: expected }]);
   });
 
-  it.each([
-    ['member', (earlier: string) => `${earlier}, </next>`],
-    ['line', (earlier: string) => [earlier, '</next>']],
-  ])("appends the handler's %s to the value that a middleware has set for this request", async (_, append) => {
-    let requests = 0;
-    const { get } = await start(platform, {
-      prepare: (app) =>
-        app.use(
-          (_: unknown, response: ServerResponse, next: () => void) => (
-            response.setHeader('link', `</${++requests}>`),
-            next()
-          ),
-        ),
-      handler: (_, reply) => (reply.header('link', append(reply.getHeader('link'))), ['tux']),
-    });
-
-    const [miss, hit] = [await get(), await get()];
-
-    expect([miss.headers['link'], hit.headers['link']]).toEqual(['</1>, </next>', '</2>, </next>']);
-    expect(hit.how).toContain('; hit');
-  });
-
   it('does not confirm the copy of a file that has been renamed', async () => {
     let disposition = 'attachment; filename=old.csv';
     const handler = () => new StreamableFile(Buffer.from('tux'), { disposition });
@@ -264,13 +238,5 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
     await get();
 
     expect(await get()).toMatchObject({ body: '["tux"]', how: expect.stringContaining('; hit') });
-  });
-
-  it('sends the bytes that its ETag covers, even if the value serializes differently each time', async () => {
-    let serializations = 0;
-    const { get } = await start(platform, { handler: () => ({ toJSON: () => [++serializations] }) });
-    await get();
-
-    expect([(await get()).body, (await get()).body]).toEqual(['[1]', '[1]']);
   });
 });

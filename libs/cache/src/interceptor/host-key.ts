@@ -27,8 +27,8 @@ export function followPortChanges(runtime: CacheRuntime, server: Server): void {
  * Returns the key under which the response for this request's host is stored, or undefined if the host is too long to
  * be valid.
  *
- * The first host name seen uses `key` unchanged, so with a single host, a route can share its entry
- * with the cache's `wrap` and `get`. Other hosts use a derived key, which is invalidated together with `key`.
+ * The first host name seen uses `key` unchanged, which keeps the keys of most applications short. Other hosts use a
+ * derived key, which is invalidated together with `key`.
  */
 export function keyForHost(
   runtime: CacheRuntime,
@@ -43,6 +43,5 @@ export function keyForHost(
   const host = forwarded === undefined ? own : JSON.stringify([own, forwarded]);
   if (host.length > hostLengthMax) return undefined;
   runtime.firstHost ??= host;
-  runtime.hasSeveralHosts ||= host !== runtime.firstHost;
   return host === runtime.firstHost ? key : variantOf(key, `host=${JSON.stringify(host)}`);
 }

@@ -1,7 +1,5 @@
 import 'reflect-metadata';
 
-import { createServer, type RequestListener } from 'node:http';
-
 import { describe, expect, it } from '@jest/globals';
 import {
   Controller,
@@ -9,14 +7,11 @@ import {
   Header,
   Res,
   UseInterceptors,
-  type INestApplication,
   type NestInterceptor,
 } from '@nestjs/common';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { tap } from 'rxjs';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
-import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached } from './cached.decorator.js';
 
@@ -52,14 +47,14 @@ class Routes {
   @Get('cdn') @Header('CDN-Cache-Control', 'max-age=2') @Cached() cdn() {
     return [];
   }
-  @Get('proxied') @Cached() proxied(@Res({ passthrough: true }) reply: Reply) {
+  @Get('proxied') @Cached({ inputs: () => [], storeHeaders: ['cache-control', 'age'] }) proxied(@Res({ passthrough: true }) reply: Reply) {
     reply.header('Cache-Control', 's-maxage=900').header('Age', '700');
     return [];
   }
   @Get('expires') @Header('Expires', future) @Cached() expires() {
     return [];
   }
-  @Get('dated') @Cached() dated(@Res({ passthrough: true }) reply: Reply) {
+  @Get('dated') @Cached({ inputs: () => [], storeHeaders: ['expires'] }) dated(@Res({ passthrough: true }) reply: Reply) {
     reply.header('Expires', future);
     return [];
   }
@@ -67,14 +62,6 @@ class Routes {
     return [];
   }
   @Get('mine') @Header('Expires', future) @Cached({ scope: 'private', user: () => 'ada' }) mine() {
-    return [];
-  }
-  @Get('weak') @Cached() weak(@Res({ passthrough: true }) reply: Reply) {
-    reply.header('ETag', 'W/"v1"');
-    return [];
-  }
-  @Get('unquoted') @Cached() unquoted(@Res({ passthrough: true }) reply: Reply) {
-    reply.header('ETag', 'v1');
     return [];
   }
 }
@@ -112,60 +99,12 @@ describe.each(adapters)("the application's own caching headers on %s", (platform
     expect(hit.headers['cache-status']).toContain('; hit');
   });
 
-  it.each([
-    ['/weak', '"v0", W/"v1"', 304],
-    ['/weak', '"v1"', 304],
-    ['/weak', 'W/"v0", W/"v11"', 200],
-    ['/unquoted', 'v0,v1', 304],
-  ])('responds to %s with If-None-Match: %s with %d', async (path, tags, status) => {
+  it('leaves ETag and 304 to the framework', async () => {
     const { get } = await start({ controllers: [Routes] });
+    const { etag = '"none"' } = (await get('/plain')).headers;
 
-    const miss = await get(path, { 'if-none-match': tags });
-    const hit = await get(path, { 'if-none-match': tags });
+    const { status, headers } = await get('/plain', { 'if-none-match': etag });
 
-    // The cache leaves conditional requests to NodeAdapter, which does not evaluate them.
-    const expected = platform === 'NodeAdapter' ? 200 : status;
-    expect([miss.status, hit.status]).toEqual([expected, expected]);
-  });
-
-  it('adds an ETag, except on NodeAdapter', async () => {
-    const { get } = await start({ controllers: [Routes] });
-
-    expect('etag' in (await get('/plain')).headers).toBe(platform !== 'NodeAdapter');
-  });
-});
-
-describe('the raw fast path', () => {
-  let serve: ReturnType<typeof createRawFastPath>;
-  const start = routeApplication(
-    () =>
-      new FastifyAdapter({
-        serverFactory: (next: RequestListener) =>
-          createServer((request, response) => serve(request, response) || next(request, response)),
-      }),
-  );
-
-  it('sends the max-age that the route declares, without Age', async () => {
-    @Controller('toys')
-    @UseInterceptors(CacheInterceptor)
-    class Toys {
-      @Get(':name') @Header('Cache-Control', 'max-age=2') @Cached({ key: ({ name }) => `toys/${name}` }) find() {
-        return [];
-      }
-    }
-    let before!: INestApplication;
-    let hits = 0;
-    const { get, cache } = await start({ controllers: [Toys] }, (app) => (before = app));
-    serve = createRawFastPath(cache, {
-      before,
-      prefix: '/toys/',
-      key: (name) => `toys/${name}`,
-      answered: () => void hits++,
-    });
-    await get('/toys/tux');
-
-    const { headers } = await get('/toys/tux');
-
-    expect([hits, headers['cache-control'], headers.age]).toEqual([1, 'max-age=2', undefined]);
+    expect([status, headers['cache-status']]).toEqual([platform === 'Express' ? 304 : 200, expect.stringContaining('; hit')]);
   });
 });

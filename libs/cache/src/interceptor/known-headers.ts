@@ -40,6 +40,3 @@ export const irrelevantMembers: ReadonlyMap<string, RegExp> = new Map([
   ['forwarded', /(?:^|[;,])\s*(?:for|by|sig|exp)=[^;,]*/gi],
   ['baggage', /(?:^|,)\s*(?:sentry-|session\.id=)[^,]*/g],
 ]);
-
-/** The headers in the key that ordinary clients and proxies send, and that select no user or tenant. */
-export const genericHeaders: readonly string[] = ['accept', 'accept-language', 'x-forwarded-proto', 'x-forwarded-port'];

@@ -1,4 +1,4 @@
-import { HOST_METADATA, PATH_METADATA, VERSION_METADATA } from '@nestjs/common/constants.js';
+import { HOST_METADATA, PATH_METADATA } from '@nestjs/common/constants.js';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { cacheKey, variantOf, type CacheKey } from '../core/cache-key.js';
@@ -11,17 +11,13 @@ const urlLengthMax = 1_024;
 
 type Part = { readonly text: string } | { readonly parameter: string };
 
-/** The path, versions and host that a handler's decorators declare. */
+/** The path and the host that a handler's decorators declare. */
 interface DeclaredRoute {
   readonly parts: readonly Part[];
-  /** The route's API versions. They are part of the cache key, because several versions may share a URL. */
-  readonly versions: string;
   readonly isForHost: boolean;
 }
 
 interface Handler {
-  /** The name of the route, as `Controller.method`. */
-  readonly name: string;
   readonly methodName: string | symbol;
   readonly controller: object;
   /** The method's current function, which includes the wrappers of decorators above `@Cached`. */
@@ -57,8 +53,7 @@ export function hasPathKey(options: RouteOptions, controller: object): boolean {
  * Returns the key of a route without the `key` option. This is the path that the controller and the handler declare,
  * with the parameters filled in, such as `toys/tux`. The application's prefixes are not included.
  *
- * Each URL is stored as its own variant of that key. Two routes therefore never share an entry by accident. Nor does a
- * route share one with a service that caches a value under the same key, possibly while handling the same request.
+ * Each URL is stored as its own variant of that key.
  */
 export function pathKey(
   options: RouteOptions,
@@ -72,7 +67,7 @@ export function pathKey(
   for (let offset = 2; offset < parts.length; offset++) name += `/${textOf(parts[offset] as Part, params)}`;
   const host = place.isForHost ? `//${String(headers['host'])}` : '';
   const key = cacheKey(parts[0] === undefined ? indexName : textOf(parts[0], params), name);
-  return key.includes('\n') ? undefined : variantOf(key, `${place.versions}${host}${requested}`);
+  return key.includes('\n') ? undefined : variantOf(key, `${host}${requested}`);
 }
 
 function textOf(part: Part, params: IncomingRequest['params']): string {
@@ -109,10 +104,5 @@ function readPlace({ controller, handler }: Handler): DeclaredRoute | undefined 
   // The first path segment becomes the key's collection. It must be a literal, so that a write can invalidate the whole
   // collection.
   if (parts[0] !== undefined && 'parameter' in parts[0]) return undefined;
-  const versions = [controller, handler].map((target) => Reflect.getMetadata(VERSION_METADATA, target) as unknown);
-  return {
-    parts,
-    versions: versions.every((version) => version === undefined) ? '' : versions.map(String).join(';'),
-    isForHost: Reflect.getMetadata(HOST_METADATA, controller) !== undefined,
-  };
+  return { parts, isForHost: Reflect.getMetadata(HOST_METADATA, controller) !== undefined };
 }

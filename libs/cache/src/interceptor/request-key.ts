@@ -1,16 +1,19 @@
+import type { ExecutionContext } from '@nestjs/common';
+
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
-import { isEntryKey, isGroup, variantOf, type CacheKey } from '../core/cache-key.js';
+import { isEntryKey, isGroup, routeVariantOf, variantOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder } from '../core/cache-state.js';
 import { isRouteKey } from '../core/stored-key.js';
+import { keyForLanguage } from '../integrations/nestjs-i18n.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { argumentValuesMax, digestOfArguments } from './argument-digest.js';
 import type { CachedOptions } from './cached.decorator.js';
-import { withoutHeaders } from './header-key.js';
+import { withoutHeaders, type RequestHeaders } from './header-key.js';
 import { keyForHost } from './host-key.js';
 import { hasBody } from './node-request.js';
-import { handlerOf, pathKey } from './path-key.js';
-import { keyForLanguage } from '../integrations/nestjs-i18n.js';
+import { pathKey } from './path-key.js';
 import { headerKeyOf } from './route-headers.js';
-import { keyForRoute, type Route } from './route-identity.js';
+import type { Route } from './route.js';
 
 /**
  * Why a request bypasses the cache:
@@ -20,11 +23,12 @@ import { keyForRoute, type Route } from './route-identity.js';
  * - `authorization`, `cookie`, `authenticated`: it identifies a user, and the route is neither public nor private.
  * - `user`: the route is private, and the user could not be identified.
  * - `name`: the route has no valid key for the request.
- * - `decorator`: a decorator above `@Cached` calls the method in a way that a hit cannot replace.
+ * - `inputs`: the method can use something that is not in the key, such as `@Req()`.
+ * - `arguments`: the method's arguments cannot be part of a key.
+ * - `decorator`: a decorator above `@Cached` wraps a method that is not known to be asynchronous.
  * - `paused`: the route follows a database, and has had too few hits.
  */
-export type BypassReason =
-  'method' | 'request-body' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'decorator' | 'paused';
+export type BypassReason = keyof typeof bypassReasons;
 
 /** A description of each reason to bypass the cache, for the messages of the `logDecisions` option. */
 export const bypassReasons = {
@@ -35,11 +39,13 @@ export const bypassReasons = {
   authenticated: 'the request has a user and the route is neither public nor private.',
   user: 'the route is private and its user function did not identify a user.',
   name: 'the route has no valid cache key for this request.',
-  decorator: 'a decorator above @Cached calls the method in a way that a hit cannot replace.',
+  inputs: 'the method can use the request, the response or a request-scoped provider.',
+  arguments: `an argument has a function, private state, a cycle or more than ${argumentValuesMax} values.`,
+  decorator: 'a decorator above @Cached wraps a method that is not known to be asynchronous.',
   paused: 'the route had so few hits that caching it cost more than it saved.',
-} satisfies Record<BypassReason, string>;
+} as const;
 
-export interface FoundKey {
+interface FoundKey {
   readonly kind: 'key';
   readonly key: CacheKey;
   /** The part of `key` that comes from the request headers. */
@@ -54,99 +60,78 @@ type KeyedRequest = Pick<IncomingRequest, 'method' | 'url' | 'originalUrl' | 'he
 const userLengthMax = 256;
 const varyValueLengthMax = 256;
 
-/** Finds the request's key, and records a bypass for the advice in the log. Call it once for each request. */
-export function requestKey(runtime: CacheRuntime, route: Route, request: IncomingRequest): RequestKey {
+/** The call of a route's method. */
+interface MethodCall {
+  readonly request: IncomingRequest;
+  readonly context: ExecutionContext;
+  readonly parameters: readonly unknown[];
+  /** Whether a decorator above `@Cached` has made the call. */
+  readonly isWrapped: boolean;
+}
+
+/** Finds the part of the key that comes from the URL, the headers and the host, before a later step can change them. */
+export function keyAtStart(runtime: CacheRuntime, route: Route, request: IncomingRequest): RequestKey {
   const { options } = route;
-  const found = findKey(runtime, route, request);
-  if (found.kind === 'bypass' && found.because === 'cookie')
-    runtime.advice.bypassedForCookie(options, routeNameOf(options));
-  if (found.kind === 'bypass' && found.because === 'name') {
+  const because = reasonToBypass(runtime, route, request);
+  if (because !== undefined) return bypass(because);
+  const resource = sharedKey(options, request);
+  if (resource === undefined) {
     const key = options.key?.(request.params, request.query ?? {});
-    if (typeof key === 'string' && isGroup(key)) runtime.advice.reservedCollection(routeNameOf(options));
+    if (typeof key === 'string' && isGroup(key)) runtime.advice.reservedCollection(route.name);
+    return bypass('name');
   }
-  return found;
+  const headers = headerKeyOf(runtime, options).variantOf(request);
+  const key = keyForHost(runtime, headers === undefined ? resource : variantOf(resource, headers), request.headers);
+  return key === undefined ? bypass('name') : { kind: 'key', key, headers };
+}
+
+/** Completes the key with the user, the language and the arguments. Call it once for each request. */
+export function keyAtCall(runtime: CacheRuntime, route: Route, found: RequestKey, call: MethodCall): RequestKey {
+  const { options, name } = route;
+  const { request } = call;
+  const { advice } = runtime;
+  if (found.kind === 'bypass') {
+    if (found.because === 'cookie') advice.bypassedForCookie(options, name);
+    return found;
+  }
+  // An interceptor may have authenticated the request, or put a role into a header.
+  const identity = identityIn(request, options);
+  if (identity !== undefined) return bypass(identity);
+  const headerKey = headerKeyOf(runtime, options);
+  const headers = headerKey.variantOf(request);
+  let key = headers === found.headers ? found.key : variantOf(found.key, headers ?? 'headers=');
+  if (options.scope === 'private') {
+    const user = userOf(options, request);
+    advice.privateRequest(options, user);
+    if (user === undefined) return bypass('user');
+    key = variantOf(key, `user=${JSON.stringify(user)}`);
+  }
+  const translated = keyForLanguage(key, request);
+  if (translated === undefined) return bypass('name');
+  // A wrapper with a queue may make this call for another request, whose result the key does not determine.
+  const isDetermined = options.key !== undefined && headerKey.ignoresAll && !call.isWrapped;
+  const digest = digestOfArguments(inputsOf(options, call, isDetermined ? [] : call.parameters));
+  if (digest === undefined) return (advice.unkeyableArguments(name, bypassReasons.arguments), bypass('arguments'));
+  return { kind: 'key', key: routeVariantOf(translated, `${route.number} ${digest}`), headers };
+}
+
+/** Whether the value is the request, the response, the `next` function or the session. */
+export function isPartOfRequest(context: ExecutionContext, value: unknown): boolean {
+  const { session } = context.getArgByIndex<{ readonly session?: unknown }>(0);
+  return Object(value) === value && (context.getArgs().includes(value) || value === session);
 }
 
 /** Records for the advice in the log that the request has to load its entry. */
-export function noteMiss(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest, key: CacheKey): void {
+export function noteMiss(runtime: CacheRuntime, route: Route, request: IncomingRequest, key: CacheKey): void {
   const now = runtime.scheduler.now();
   const isFresh = (other: CacheKey): boolean => now < (heldUnder(runtime.state, other)?.freshUntil ?? now);
-  const headers = headerKeyOf(runtime, options).headersOf(request);
-  runtime.advice.missed(options, routeNameOf(options), { key, resource: withoutHeaders(key), headers }, isFresh);
+  const headers = headerKeyOf(runtime, route.options).headersOf(request);
+  runtime.advice.missed(route.options, route.name, { key, resource: withoutHeaders(key), headers }, isFresh);
 }
 
-export function routeNameOf(options: CachedOptions): string {
-  return handlerOf(options)?.name ?? 'a route';
-}
-
-/** Finds the request's key for the fast path, which leaves every bypass to the interceptor. */
-export function findKey(runtime: CacheRuntime, route: Route, request: IncomingRequest): RequestKey {
-  const { options } = route;
-  if (request.method !== 'GET' && request.method !== 'HEAD') return { kind: 'bypass', because: 'method' };
-  if (hasBody(request)) return { kind: 'bypass', because: 'request-body' };
-  const identity = identityIn(request, options);
-  if (identity !== undefined) return { kind: 'bypass', because: identity };
-  if (runtime.mode.isPaused(options)) return { kind: 'bypass', because: 'paused' };
-  const base = sharedKey(options, request);
-  return base === undefined ? { kind: 'bypass', because: 'name' } : keyForClient(runtime, route, request, base);
-}
-
-/** Returns what identifies the request's user, unless the route caches such requests. */
-export function identityIn(request: IncomingRequest, options: CachedOptions): BypassReason | undefined {
-  const credential = options.scope === 'private' ? undefined : credentialIn(request.headers, options);
-  return credential ?? (isForUser(request, options) ? 'authenticated' : undefined);
-}
-
-/** Adds the route, and the request's headers, user, language and host, to the key of a resource. */
-export function keyForClient(
-  runtime: CacheRuntime,
-  route: Route,
-  request: IncomingRequest,
-  resource: CacheKey,
-): RequestKey {
-  const { options } = route;
-  const isPrivate = options.scope === 'private';
-  const headerKey = headerKeyOf(runtime, options);
-  const base = keyForRoute(runtime, route, headerKey, resource);
-  const headers = headerKey.variantOf(request);
-  const shared = headers === undefined ? base : variantOf(base, headers);
-  const user = isPrivate ? userOf(options, request) : undefined;
-  if (isPrivate) runtime.advice.privateRequest(options, user);
-  if (isPrivate && user === undefined) return { kind: 'bypass', because: 'user' };
-  const own = user === undefined ? shared : variantOf(shared, `user=${JSON.stringify(user)}`);
-  const translated = keyForLanguage(own, request);
-  const key = translated === undefined ? undefined : keyForHost(runtime, translated, request.headers);
-  return key === undefined ? { kind: 'bypass', because: 'name' } : { kind: 'key', key, headers };
-}
-
-/** Whether a key that was found before the guards ran still applies. A guard may set the user or change a header. */
-export function isStillKey(
-  runtime: CacheRuntime,
-  options: CachedOptions,
-  request: IncomingRequest,
-  { headers }: FoundKey,
-): boolean {
-  return !isForUser(request, options) && headerKeyOf(runtime, options).variantOf(request) === headers;
-}
-
-/** Adds the request's headers to a key again if they have changed, because an interceptor may put a role into one. */
-export function withChangedHeaders(
-  runtime: CacheRuntime,
-  options: CachedOptions,
-  request: IncomingRequest,
-  found: RequestKey,
-): RequestKey {
-  if (found.kind === 'bypass') return found;
-  const headers = headerKeyOf(runtime, options).variantOf(request);
-  return headers === found.headers ? found : { ...found, key: variantOf(found.key, headers ?? 'headers=') };
-}
-
-/** Whether a guard or a middleware has set `request.user`, on a route without `public` or `scope: 'private'`. */
-function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope'>): boolean {
-  if (route.public === true || route.scope === 'private') return false;
-  // On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`.
-  const { user, raw } = request as { readonly user?: unknown; readonly raw?: { readonly user?: unknown } };
-  return Boolean(user) || Boolean(raw?.user);
+/** Returns the request-scoped providers that keep the route from being cached. */
+export function unignoredProviders({ config }: CacheRuntime, { sharedProviders }: Route): readonly string[] {
+  return sharedProviders.filter((name) => !config.ignoreLocals.includes(name));
 }
 
 /**
@@ -155,12 +140,48 @@ function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope
  * entry.
  */
 export function credentialIn(
-  headers: Readonly<Record<string, unknown>>,
+  request: RequestHeaders,
   route: Pick<CachedOptions, 'public' | 'vary'>,
 ): 'authorization' | 'cookie' | undefined {
   if (route.public === true) return undefined;
-  if (headers['authorization'] !== undefined) return 'authorization';
-  return headers['cookie'] !== undefined && route.vary?.includes('cookie') !== true ? 'cookie' : undefined;
+  if (hasHeader(request, 'authorization')) return 'authorization';
+  return hasHeader(request, 'cookie') && route.vary?.includes('cookie') !== true ? 'cookie' : undefined;
+}
+
+function bypass(because: BypassReason): RequestKey {
+  return { kind: 'bypass', because };
+}
+
+function reasonToBypass(runtime: CacheRuntime, route: Route, request: IncomingRequest): BypassReason | undefined {
+  if (request.method !== 'GET' && request.method !== 'HEAD') return 'method';
+  if (route.hiddenInput !== undefined || unignoredProviders(runtime, route).length > 0) return 'inputs';
+  if (hasBody(request)) return 'request-body';
+  return identityIn(request, route.options) ?? (runtime.mode.isPaused(route.options) ? 'paused' : undefined);
+}
+
+/** Returns what identifies the request's user, unless the route caches such requests. */
+function identityIn(request: IncomingRequest, options: CachedOptions): BypassReason | undefined {
+  if (options.public === true || options.scope === 'private') return undefined;
+  // On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`.
+  const { user, raw } = request as { readonly user?: unknown; readonly raw?: { readonly user?: unknown } };
+  return credentialIn(request, options) ?? (user || raw?.user ? 'authenticated' : undefined);
+}
+
+/** Also finds a header that a guard or a middleware has read and deleted. */
+function hasHeader({ headers, raw, rawHeaders = raw?.rawHeaders ?? [] }: RequestHeaders, name: string): boolean {
+  const isName = (text: string, offset: number): boolean =>
+    offset % 2 === 0 && text.length === name.length && text.toLowerCase() === name;
+  return headers[name] !== undefined || rawHeaders.some(isName);
+}
+
+/** With `user` or `inputs`, the application has declared what the method reads from the request. */
+function inputsOf(
+  { user, inputs }: CachedOptions,
+  { request, context }: MethodCall,
+  parameters: readonly unknown[],
+): readonly unknown[] {
+  if (user === undefined && inputs === undefined) return parameters;
+  return [...parameters.map((each) => (isPartOfRequest(context, each) ? undefined : each)), inputs?.(request)];
 }
 
 function userOf(options: CachedOptions, request: IncomingRequest): string | undefined {

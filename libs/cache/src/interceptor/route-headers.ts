@@ -4,12 +4,12 @@ import { Stream } from 'node:stream';
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { afterResponse } from '../serving/response/after-response.js';
-import type { CachedResponse } from '../serving/response/cached-response.js';
 import { learnLifetime } from '../serving/response/client-lifetime.js';
 import { namesIn } from '../serving/response/merged-vary.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { declaredHeaders } from './declared-headers.js';
 import { HeaderKey } from './header-key.js';
+import type { HttpResponse } from './http-response.js';
 import { handlerOf } from './path-key.js';
 
 /**
@@ -17,11 +17,6 @@ import { handlerOf } from './path-key.js';
  * cached value only if the route itself names them.
  */
 const namedByMiddleware: readonly string[] = ['accept-encoding', 'origin'];
-
-interface AnyResponse {
-  readonly raw?: unknown;
-  getHeaders?(): Readonly<Record<string, unknown>>;
-}
 
 const headerKeys = new WeakMap<CacheRuntime, Map<CachedOptions, HeaderKey>>();
 
@@ -34,9 +29,11 @@ export function headerKeyOf(runtime: CacheRuntime, options: CachedOptions): Head
   const declared = declaredHeaders(handlerOf(options)?.handler ?? {}).flatMap(([name, value]) =>
     name === 'vary' && typeof value === 'string' ? namesIn(value) : [],
   );
+  // A method that encodes its result has chosen an encoding that its own client accepts.
+  const implied = options.storeHeaders?.includes('content-encoding') === true ? ['accept-encoding'] : [];
   headerKey = new HeaderKey(
     [...runtime.config.ignoreHeaders, ...(options.ignoreHeaders ?? [])],
-    [...(options.vary ?? []), ...declared.filter((name) => isOfApplication(runtime, name))],
+    [...(options.vary ?? []), ...implied, ...declared.filter((name) => isOfApplication(runtime, name))],
   );
   routes.set(options, headerKey);
   return headerKey;
@@ -45,33 +42,29 @@ export function headerKeyOf(runtime: CacheRuntime, options: CachedOptions): Head
 interface LoadedUnder {
   readonly key: CacheKey;
   readonly options: CachedOptions;
-  readonly response: unknown;
-  /** The `Vary` header as it was before the handler ran. */
-  readonly varyBefore: string;
-  /** The status and headers that the handler set. */
-  readonly set: CachedResponse | undefined;
+  readonly response: HttpResponse;
+  /** The `Vary` header as it was when the cache received the request. */
+  readonly before: string;
 }
 
 /**
  * Adds the headers that a load's response names in `Vary` to the route's later keys. Returns whether the load's own key
  * already had them all. If it did not, the response must not be shared.
  */
-export function learnVary(runtime: CacheRuntime, { key, options, response, varyBefore, set }: LoadedUnder): boolean {
+export function learnVary(runtime: CacheRuntime, { key, options, response, before }: LoadedUnder): boolean {
   const headerKey = headerKeyOf(runtime, options);
-  const before = namesIn(varyBefore);
-  const byHandler = namesIn(String(set?.headers.get('vary') ?? '')).filter((name) => !before.includes(name));
-  if (before.includes('*') || byHandler.includes('*')) return false;
+  const earlier = namesIn(before);
+  const later = namesIn(response.header('vary') ?? '').filter((name) => !earlier.includes(name));
+  if (earlier.includes('*') || later.includes('*')) return false;
   const learn = (names: readonly string[]): void =>
     headerKey.varyBy(names.filter((name) => isOfApplication(runtime, name)));
-  const isEncoded = set?.headers.get('content-encoding') !== undefined;
-  learn([...withoutMiddleware(before), ...byHandler, ...(isEncoded ? ['accept-encoding'] : [])]);
+  learn([...withoutMiddleware(earlier), ...later]);
   // An outer interceptor or a hook can still add to `Vary`, or set a lifetime, after the cache has stored the result.
-  const { raw = response } = Object(response) as AnyResponse;
+  const raw = response.given.raw ?? response.given;
   if (raw instanceof Stream)
     afterResponse(raw as ServerResponse, () => {
-      const headers = (response as AnyResponse).getHeaders?.() ?? {};
-      learn(withoutMiddleware(namesIn(String(headers['vary'] ?? ''))));
-      learnLifetime(options, headers);
+      learn(withoutMiddleware(namesIn(response.header('vary') ?? '')));
+      learnLifetime(options, Object.fromEntries(response.headers()));
     });
   return headerKey.isCurrent(key) && !headerKey.variesByAnything;
 }

@@ -2,7 +2,7 @@ import { HttpException } from '@nestjs/common';
 
 import { CacheProblem } from '../problem/problem.js';
 import { CacheOverloadedError, FillTimeoutError } from '../serving/cache-errors.js';
-import { isCacheableStatus, UnshareableResponse } from '../serving/response/unshareable-response.js';
+import { UnshareableResponse } from '../serving/response/unshareable-response.js';
 
 /**
  * Whether a stale response may be served instead of this error (RFC 5861 §4). That is allowed for a 5xx status and for
@@ -13,9 +13,16 @@ export function isServerFault(error: unknown): boolean {
   return !(error instanceof HttpException) || error.getStatus() >= 500;
 }
 
+/** Works like `isServerFault`, but only for an error that already has its status. */
+export function isHttpFault(error: unknown): boolean {
+  const hasStatus = [HttpException, FillTimeoutError, CacheOverloadedError].some((type) => error instanceof type);
+  return hasStatus && isServerFault(error);
+}
+
 /** Whether the error may depend on headers that are not in the key, as a 304 or a 412 does. A 404 or a 410 does not. */
 export function isAboutRequest(error: unknown): boolean {
-  return error instanceof HttpException && error.getStatus() < 500 && !isCacheableStatus(error.getStatus());
+  const status = error instanceof HttpException ? error.getStatus() : 500;
+  return [206, 304].includes(status) || (status >= 400 && status < 500 && ![404, 410].includes(status));
 }
 
 export function rejectAsHttp(error: unknown): never {

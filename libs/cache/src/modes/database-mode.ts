@@ -1,5 +1,3 @@
-import { nextTick } from '../core/recent-changes.js';
-import { arrivalOf } from '../serving/arrival.js';
 import type { CacheMode } from '../serving/cache-mode.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import type { FollowedDatabase } from '../serving/followed-database.js';
@@ -13,11 +11,8 @@ export function databaseMode(store: CacheStore, database: FollowedDatabase): Cac
     ...localMode,
     learnsOfWritesLate: true,
     read: (request, reader) => reads.afterBarrier(request, reader),
-    confirm: (request, maxStalenessMs) =>
-      database.barrier(arrivalOf(store, request) ?? nextTick(store.state.changes), maxStalenessMs),
     needsConfirmation: (entry) => database.follows(entry),
     isPaused: (route) => database.isPaused(route),
-    isCheckDue: (entry, now) => database.isCheckDue(entry, now),
     checkHit: (hit, request, now, reader) => reads.checkHit(hit, request, now, reader),
     hit: (entry) => database.hit(entry),
 
@@ -26,7 +21,6 @@ export function databaseMode(store: CacheStore, database: FollowedDatabase): Cac
     mayJoinLoads: () => !database.isInTransaction,
     // Without the suspension, the request might have been a hit.
     isExemptFromLimit: (route) => database.isSuspended(route),
-    routeName: (context) => `${context.getClass().name}.${context.getHandler().name}`,
     track: (key, how, load) => database.track(key, how, load),
 
     hasOtherWriters: true,

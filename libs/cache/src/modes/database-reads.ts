@@ -5,11 +5,10 @@ import { isHit } from '../core/look-up.js';
 import { nextTick } from '../core/recent-changes.js';
 import type { Reader } from '../serving/cache-mode.js';
 import type { CacheStore } from '../serving/cache-store.js';
-import { compareResults, inconclusive } from '../serving/difference.js';
+import { compareResults, compareWithError, inconclusive } from '../serving/difference.js';
 import type { FollowedDatabase, TrackedTerms } from '../serving/followed-database.js';
 import { type ReadRequest, type HitDecision, type Served, countHit } from '../serving/read-request.js';
 import type { Payload } from '../serving/response/payload.js';
-import { compareWithFailure } from '../serving/verification.js';
 
 /** The steps that a followed database adds to a read: the poll, pausing, the periodic check and probation. */
 export class DatabaseReads {
@@ -85,14 +84,13 @@ export class DatabaseReads {
 
   /** Serves a request during a probation. It is an ordinary miss, whose result is compared with the previous one. */
   private async replaced(previous: Entry<Payload>, request: ReadRequest, reader: Reader): Promise<Served> {
-    const { key, how, since } = request;
+    const { key, since } = request;
     remove(this.store.state, key);
     const pending = Promise.resolve(reader.respond(request));
     // A result that was not stored may have been read before a write that the previous one reflects.
     const compare = ({ entry, as }: Served) =>
-      as.kind === 'forward' && as.verdict === 'stored' ? compareResults(previous, entry, how) : inconclusive;
-    const compareFailure = (error: unknown) => compareWithFailure(this.store, previous, error, how);
-    await this.database.check(key, previous, since, () => pending.then(compare, compareFailure));
+      as.kind === 'forward' && as.verdict === 'stored' ? compareResults(previous, entry) : inconclusive;
+    await this.database.check(key, previous, since, () => pending.then(compare, compareWithError));
     return pending;
   }
 }

@@ -21,7 +21,6 @@ import type { CoherentCacheOptions, OwnDataCacheOptions } from '../serving/cache
 import { createRuntime, type CacheRuntime } from '../serving/cache-runtime.js';
 import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { AutomaticBinding } from './automatic-binding.js';
 import { cacheServing } from './cache-serving.js';
@@ -108,7 +107,7 @@ export class CoherentCacheModule implements NestModule {
         },
         {
           provide: RUNTIME,
-          inject: [OPTIONS, ModulesContainer, ModuleRef, INSPECTED_APPLICATION],
+          inject: [OPTIONS, ModulesContainer, ModuleRef],
           useFactory: assembleRuntime,
         },
         { provide: LIFECYCLE, inject: [RUNTIME], useFactory: ({ runtime }: Assembled) => runtime.lifecycle ?? null },
@@ -126,7 +125,7 @@ export class CoherentCacheModule implements NestModule {
         AutomaticBinding,
         ...cacheServing,
       ],
-      exports: [CoherentCache, CacheInterceptor, LeaseRenewer, INSPECTED_APPLICATION],
+      exports: [CoherentCache, CacheInterceptor, LeaseRenewer],
     };
   }
 }
@@ -136,16 +135,11 @@ interface Assembled {
   readonly runtime: CacheRuntime;
 }
 
-function assembleRuntime(
-  given: GivenOptions,
-  container: ModulesContainer,
-  moduleRef: ModuleRef,
-  application: InspectedApplication,
-): Assembled {
+function assembleRuntime(given: GivenOptions, container: ModulesContainer, moduleRef: ModuleRef): Assembled {
   const config = parseCacheOptions(given);
   rejectSecondCache(container, config);
   const store = createStore(config, leaseholderScheduler);
-  return { runtime: createRuntime(store, chooseMode(store, moduleRef), application) };
+  return { runtime: createRuntime(store, chooseMode(store, moduleRef)) };
 }
 
 /** Creates the lease renewer if another service owns the data. Otherwise, no owner exists to grant a lease. */

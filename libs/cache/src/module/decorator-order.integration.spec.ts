@@ -2,11 +2,10 @@ import 'reflect-metadata';
 
 import { describe, expect, it } from '@jest/globals';
 import { Controller, Get, Header, UseInterceptors, Version, VersioningType, type Type } from '@nestjs/common';
-import { RouteConfig } from '@nestjs/platform-fastify';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
-import { Cached, cachedRouteConfigKey } from '../interceptor/cached.decorator.js';
+import { Cached } from '../interceptor/cached.decorator.js';
 
 function Wrapped(metadata: 'copied' | 'lost'): MethodDecorator {
   return (_target, _name, descriptor: PropertyDescriptor): PropertyDescriptor => {
@@ -128,13 +127,4 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
       expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached.*Give @Cached a key/)]);
     },
   );
-
-  it('marks a route for the fast path although @RouteConfig is above @Cached', async () => {
-    const toys = controllerWith([Get(), RouteConfig({ own: 1 }), Cached() as MethodDecorator], () => []);
-
-    await start({ controllers: [toys] });
-
-    const { find } = toys.prototype as { readonly find: object };
-    expect(Reflect.getMetadata(RouteConfig({}).KEY, find)).toEqual({ own: 1, [cachedRouteConfigKey]: {} });
-  });
 });

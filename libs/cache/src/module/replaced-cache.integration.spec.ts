@@ -16,7 +16,7 @@ class ToysController {
   }
 }
 
-it('sends its own ETag after a test has replaced the cache of the module', async () => {
+it('serves hits after a test has replaced the cache of the module', async () => {
   const module = await Test.createTestingModule({
     imports: [CoherentCacheTestingModule.forRoot()],
     controllers: [ToysController],
@@ -27,7 +27,16 @@ it('sends its own ETag after a test has replaced the cache of the module', async
   const app = module.createNestApplication();
   await app.listen(0, '127.0.0.1');
 
-  const { headers } = await fetch(`${await app.getUrl()}/toys/tux`).finally(() => app.close());
+  const url = `${await app.getUrl()}/toys/tux`;
+  await fetch(url);
+  const { headers } = await fetch(url).finally(() => app.close());
 
-  expect(headers.get('etag')).toMatch(/^"1\.3-/);
+  expect(headers.get('cache-status')).toContain('; hit');
+});
+
+it('lets a unit test of a controller provide only a mock of the cache', async () => {
+  const providers = [{ provide: CoherentCache, useValue: {} }];
+  const module = await Test.createTestingModule({ controllers: [ToysController], providers }).compile();
+
+  expect(module.get(ToysController).find()).toMatchObject({ value: { price: 10 } });
 });

@@ -3,10 +3,8 @@ import type { IncomingMessage } from 'node:http';
 import { Server } from 'node:net';
 
 import { Injectable, type OnModuleInit } from '@nestjs/common';
-import { HttpAdapterHost } from '@nestjs/core';
+import { ApplicationConfig, HttpAdapterHost } from '@nestjs/core';
 
-import type { FastifyLike } from '../fast-path/fastify-hit.js';
-import { RouteSurvey } from '../fast-path/route-survey.js';
 import type { CachedOptions } from '../interceptor/cached.decorator.js';
 import { followPortChanges } from '../interceptor/host-key.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
@@ -15,6 +13,11 @@ import { arrivalOf, noteArrival } from '../serving/arrival.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import type { FollowedDatabase } from '../serving/followed-database.js';
 import { routePredictor } from './route-predictor.js';
+import { RouteSurvey } from './route-survey.js';
+
+interface FastifyLike {
+  addHook(name: 'onRequest', hook: (request: object, reply: object, next: () => void) => void): void;
+}
 
 /**
  * Records when each request arrives, before any middleware or guard can read data for it. The earliest place is a
@@ -30,6 +33,7 @@ export class RequestArrivals implements OnModuleInit {
     private readonly cache: CoherentCache,
     private readonly adapterHost: HttpAdapterHost,
     private readonly survey: RouteSurvey,
+    private readonly application: ApplicationConfig,
   ) {
     this.mountInFramework();
   }
@@ -38,7 +42,8 @@ export class RequestArrivals implements OnModuleInit {
     // Retry adding the `onRequest` hook: in a Nest testing module, the constructor ran before the HTTP adapter existed.
     if (this.adapterHost.httpAdapter?.getType() === 'fastify') this.mountInFramework();
     const { runtime } = this.cache;
-    if (runtime.database !== undefined) this.predictRoute = routePredictor(this.survey.cachedRoutes());
+    if (runtime.database !== undefined)
+      this.predictRoute = routePredictor(this.survey.cachedMethods(), this.application);
     const server: unknown = this.adapterHost.httpAdapter?.getHttpServer();
     if (server instanceof Server) followPortChanges(runtime, server);
     if (!(server instanceof EventEmitter)) return;
@@ -75,7 +80,7 @@ export class RequestArrivals implements OnModuleInit {
   private pollBeforeGuards(database: FollowedDatabase, request: IncomingMessage): boolean | Promise<boolean> {
     const route = request.method === 'GET' ? this.predictRoute(request.url ?? '') : undefined;
     if (route === undefined || database.isPaused(route)) return false;
-    if (route.scope !== 'private' && credentialIn(request.headers, route) !== undefined) return false;
+    if (route.scope !== 'private' && credentialIn(request, route) !== undefined) return false;
     return database.barrier(arrivalOf(this.cache.runtime, request) as number, route.maxStalenessMs);
   }
 }

@@ -28,7 +28,7 @@ export interface FinishedLoad {
   readonly mayMissStatements: boolean;
   /** The logical time assumed for reads that were not observed, such as those declared in the `tables` option. */
   readonly since: number;
-  /** When the interceptors of a public route began. They run before the load, but may pass it what they have read. */
+  /** When the route's interceptors and pipes began. They run before the load, but may pass it what they have read. */
   readonly inputsSince: number | undefined;
   readonly declared: readonly string[] | undefined;
   /**

@@ -13,7 +13,6 @@ const namesMax = 1000;
 /** The `@Cached` options object of a route, which also identifies the route. */
 interface Route {
   readonly vary?: readonly string[] | undefined;
-  readonly staleWhileRevalidateMs?: number | undefined;
 }
 
 /** Logs a warning for uses of the cache that are probably mistakes. Each warning is logged only once. */
@@ -26,8 +25,6 @@ export class CacheAdvice {
   private readonly collections = new Set<string>();
   private readonly given = new Set<string>();
   private readonly missCauses = new MissCauses();
-  /** For each route whose interceptors the automatic binding runs on hits, the sentences that end its warnings. */
-  private readonly bindingHints = new Map<Route | undefined, string>();
   private bridgeCount = 0;
 
   cached(key: CacheKey): void {
@@ -46,62 +43,54 @@ export class CacheAdvice {
     );
   }
 
-  interceptorsRunOnHits(options: Route, route: string, interceptors: readonly string[]): void {
-    const hint =
-      `The interceptors of ${route} run on hits too, because it has public: true. ` +
-      `To cache their output instead, bind them with @UseInterceptors(CacheInterceptor, ${interceptors.join(', ')}), which is safe only if that output is the same for every caller. ` +
-      'On a controller, that binding also caches the output of the interceptors of all its handlers';
-    this.logger.log(hint);
-    this.bindingHints.set(options, `. ${hint}`);
-    if ((options.staleWhileRevalidateMs ?? 0) > 0)
-      this.once(
-        `revalidation ${route}`,
-        `staleWhileRevalidateMs has no effect on ${route}, because a background load would outlive its interceptors. ${hint}`,
-      );
-  }
-
-  streamingHandler(options: Route, route: string): void {
+  streamingHandler(route: string): void {
     this.once(
       `stream ${route}`,
-      `A response of ${route} was not cached, because the handler's observable did not emit one value and complete at once. ` +
-        `Reduce it to one value in the handler, for example with first() or toArray()${this.bindingHints.get(options) ?? ''}`,
+      `A response of ${route} was not cached, because the method's observable did not emit one value and complete at once. ` +
+        'Reduce it to one value in the method, for example with first(), last() or toArray()',
     );
   }
 
-  uncopyable(key: CacheKey, { message }: UncopyableError, options?: Route): void {
-    const hint = this.bindingHints.get(options) ?? '';
+  uncopyable(key: CacheKey, { message }: UncopyableError): void {
     const collection = collectionOf(key);
     this.once(
-      `uncopyable ${collection}${hint}`,
+      `uncopyable ${collection}`,
       `A value in the collection ${JSON.stringify(collection)} is not cached, because callers would share its state: ${message}. ` +
-        `Return plain data instead, for example with toJSON(), toObject() or a DTO${hint}`,
+        'Return plain data instead, for example with toJSON(), toObject() or a DTO',
     );
   }
 
-  changedLocals(options: Route, route: string, locals: readonly string[]): void {
+  unkeyableArguments(route: string, problem: string): void {
+    this.once(
+      `arguments ${route}`,
+      `A request for ${route} was not cached, because ${problem} Pass the method only the data that it needs, such as an ID`,
+    );
+  }
+
+  changedLocals(route: string, locals: readonly string[]): void {
     const names = quoted(locals);
     this.once(
       `local ${route}`,
-      `A response of ${route} was not cached, because ${names} changed while the handler ran. ` +
-        'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
-        `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule${this.bindingHints.get(options) ?? ''}`,
+      `A response of ${route} was not cached, because ${names} changed while the method ran. ` +
+        'A hit would not repeat that change for a template or an interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
+        `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule`,
     );
   }
 
-  callerHeaders(route: string, headers: readonly string[]): void {
+  changedHeaders(route: string, headers: readonly string[]): void {
     const names = quoted(headers);
     this.once(
       `header ${route}`,
-      `A response of ${route} was not cached, because its load set ${names}, which may belong to one caller. ` +
-        'Set such a header in a middleware, a guard or an interceptor before the cache, which also run on hits. ' +
-        `If every caller who shares the entry may receive it, set storeHeaders: [${names}] in @Cached`,
+      `A response of ${route} was not cached, because ${names} changed while the method ran, and a hit would not repeat that. ` +
+        'Set such a header with @Header, or in a middleware, a guard or an interceptor. ' +
+        `If the method sets its whole value, and every caller who shares the entry may receive it, set storeHeaders: [${names}] in @Cached`,
     );
   }
 
-  unsuitableWrapper(route: string, problem: string): void {
+  synchronousMethod(route: string): void {
     this.once(
       `wrapper ${route}`,
-      `A request for ${route} was not cached, because a decorator above @Cached ${problem}. If hits may skip that decorator, move it below @Cached instead`,
+      `A request for ${route} was not cached, because a decorator above @Cached may not expect a promise from the method. Declare the method async. If hits may skip that decorator, move it below @Cached instead`,
     );
   }
 

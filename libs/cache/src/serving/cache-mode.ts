@@ -1,5 +1,3 @@
-import type { ExecutionContext } from '@nestjs/common';
-
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
 import type { Version } from '../core/version.js';
@@ -27,16 +25,12 @@ interface ReadRules {
   beforeArrival(): void;
   /** Passes a request to the reader, as soon as the cache reflects the writes that the request must see. */
   read(request: ReadRequest, reader: Reader): Served | Promise<Served>;
-  /** Yields whether the cache reflects every write from before the Node.js request arrived. */
-  confirm(request: object, maxStalenessMs: number | undefined): boolean | Promise<boolean>;
   /** Whether the entry must be withheld from a caller that cannot wait. */
   needsConfirmation(entry: Entry<Payload>): boolean;
   /** Whether the route's requests currently bypass the cache. */
   isPaused(route: RouteOptions): boolean;
   /** Whether another process is writing the key, so that it is neither served nor stored. */
   isHeldOff(key: CacheKey): boolean;
-  /** Whether a hit has to go through `checkHit`, which the fast path cannot do. */
-  isCheckDue(entry: Entry<Payload>, now: number): boolean;
   /** Serves a hit that must be compared with a fresh load. Returns undefined for an ordinary hit. */
   checkHit(hit: HitDecision, request: ReadRequest, now: number, reader: Reader): Promise<Served> | undefined;
   /** Records that the entry has saved a load. */
@@ -51,8 +45,6 @@ interface LoadRules {
   mayJoinLoads(): boolean;
   /** Whether a load beyond an explicit `fillsInFlightMax` runs uncached instead of failing. */
   isExemptFromLimit(route: RouteOptions | CacheKey): boolean;
-  /** Returns the name under which `track` reports the loads of a route. */
-  routeName(context: ExecutionContext): string | undefined;
   /** Runs a load and observes its reads. If the mode observes none, it returns undefined and does not run the load. */
   track<T>(key: CacheKey, how: LookUp, load: () => Promise<T>): Promise<TrackedLoad<T>> | undefined;
   /** @throws UnversionedValueError if the result needs a version and has none. */

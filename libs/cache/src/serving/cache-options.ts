@@ -136,10 +136,6 @@ export interface KeepingOptions {
   /** Whether to log the reason for each hit, miss and bypass at debug level. Default: false. */
   readonly logDecisions?: boolean;
   /**
-   * Whether hits may be sent as stored JSON. See {@link CachedOptions.fastPath}. Default: true.
-   */
-  readonly fastPath?: boolean;
-  /**
    * The registry for the cache's metrics, or `false` to turn them off. Default: prom-client's default registry.
    * With `@prometheus-io/client`, pass its `register`.
    *

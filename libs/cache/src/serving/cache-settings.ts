@@ -43,7 +43,6 @@ export interface CacheSettings {
   readonly minimumVersionHeader: string;
   readonly groupsHeader: boolean;
   readonly logDecisions: boolean;
-  readonly fastPath: boolean;
   readonly metrics: MetricsRegistry | false | undefined;
   /** Undefined if the application owns the data itself. */
   readonly subscription: SubscriptionConfig | undefined;

@@ -2,14 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { HttpException } from '@nestjs/common';
 
-import type { LookUp } from './look-up-terms.js';
 import type { Payload } from './response/payload.js';
-import { jsonOf } from './response/representation.js';
 import { BufferedStream } from './response/streamed-body.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 
 type Result = { readonly kind: 'value'; readonly value: Payload } | { readonly kind: 'absence' };
-type FreshResult = Result & { readonly callerHeaders?: readonly string[] };
 
 /**
  * The outcome of comparing a cached result with a fresh one. `path` names a property of the body, or a header. It is
@@ -23,9 +20,9 @@ export const inconclusive: Comparison = { kind: 'inconclusive' };
 /** These headers describe when or how fast the handler ran, so they differ between any two loads. */
 const timingHeaders: ReadonlySet<string> = new Set(['date', 'expires', 'server-timing', 'x-response-time']);
 
-/** Compares what a client would get from two results: the status, the body and the headers that the handler set. */
-export function compareResults(cached: Result, fresh: FreshResult, { mayKeepJson }: LookUp): Comparison {
-  const path = differenceOf(cached, fresh, mayKeepJson === true ? jsonDifference : valueDifference);
+/** Compares two results: their values and their stored headers. */
+export function compareResults(cached: Result, fresh: Result): Comparison {
+  const path = differenceOf(cached, fresh);
   return path === undefined ? { kind: 'equal' } : { kind: 'different', path };
 }
 
@@ -34,7 +31,7 @@ export function compareResults(cached: Result, fresh: FreshResult, { mayKeepJson
  * shared. Other failures reveal nothing about the data.
  */
 export function compareWithError(error: unknown): Comparison {
-  if (error instanceof UnshareableResponse && (error.because === 'sent' || error.because === 'head'))
+  if (error instanceof UnshareableResponse && (error.because === 'ended' || error.because === 'head'))
     return inconclusive;
   const status = statusOf(error) ?? 500;
   // A 206 or a 304 responds to the range or the precondition of one request.
@@ -56,38 +53,24 @@ export function statusOf(error: unknown): number | undefined {
   return typeof statusCode === 'number' ? statusCode : undefined;
 }
 
-function differenceOf(cached: Result, fresh: FreshResult, bodyDifference: typeof valueDifference): string | undefined {
+function differenceOf(cached: Result, fresh: Result): string | undefined {
   if (cached.kind === 'absence' || fresh.kind === 'absence') return cached.kind === fresh.kind ? undefined : '';
-  const [one, other] = [cached.value, fresh.value];
-  if (one.response?.status !== other.response?.status) return '';
-  return bodyDifference(one, other) ?? headerDifference(one, other, fresh.callerHeaders ?? []);
+  return valueDifference(cached.value, fresh.value) ?? headerDifference(cached.value, fresh.value);
 }
 
-function headerDifference(one: Payload, other: Payload, ignored: readonly string[]): string | undefined {
-  const [left, right] = [one.response?.headers, other.response?.headers];
-  const name = [...(left?.keys() ?? []), ...(right?.keys() ?? [])]
-    .filter((each) => !timingHeaders.has(each) && !ignored.includes(each))
-    .find(
-      (each) => left?.has(each) !== right?.has(each) || left?.get(each)?.toString() !== right?.get(each)?.toString(),
-    );
+function headerDifference({ headers: one }: Payload, { headers: other }: Payload): string | undefined {
+  const name = [...(one?.keys() ?? []), ...(other?.keys() ?? [])].find(
+    (each) => !timingHeaders.has(each) && one?.get(each)?.toString() !== other?.get(each)?.toString(),
+  );
   return name && `header ${name}`;
 }
 
-/** Compares whole values, because the caller or an outer interceptor may use any part of them. */
+/** Compares whole values, because the caller or an interceptor may use any part of them. */
 function valueDifference({ held: one }: Payload, { held: other }: Payload): string | undefined {
   if (one instanceof BufferedStream && other instanceof BufferedStream)
     return isDeepStrictEqual(one.asSent, other.asSent) ? undefined : '';
   if (one instanceof BufferedStream || other instanceof BufferedStream) return '';
   return isDeepStrictEqual(one, other) ? undefined : pathTo(one, other);
-}
-
-/** Compares the JSON that is sent, if both bodies are sent as JSON. */
-function jsonDifference(one: Payload, other: Payload): string | undefined {
-  const [left, right] = [one, other].map(({ held, representation }) =>
-    isRecord(held) && !(held instanceof BufferedStream) ? (representation?.text ?? jsonOf(held)) : undefined,
-  );
-  if (left === undefined || right === undefined) return valueDifference(one, other);
-  return left === right ? undefined : pathTo(JSON.parse(left), JSON.parse(right));
 }
 
 function pathTo(one: unknown, other: unknown): string {

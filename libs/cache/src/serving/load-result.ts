@@ -1,34 +1,19 @@
 import type { CacheKey } from '../core/cache-key.js';
+import type { Approval } from '../core/cache-state.js';
 import type { LoadResult } from '../core/coherent-cache.js';
 import type { Sources } from '../core/sources.js';
 import { listedKeyOf } from '../core/stored-key.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
-import type { CachedResponse } from './response/cached-response.js';
-import { Payload, type Approval, type Audience } from './response/payload.js';
+import { Payload, type StoredHeaders } from './response/payload.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 
-/** The headers of a load that may belong to its caller, so that no other request may receive its response. */
-export interface CallerHeaders {
-  readonly names: readonly string[];
-  readonly route: string;
-  /** What the handler returned. */
-  readonly result: unknown;
-}
-
-/** The result of running a handler: the body, and the status and headers that the handler set. */
+/** The result of a route's method, with the headers that are stored with it. */
 export type LoadedResponse = Loaded<unknown> & {
-  readonly response?: CachedResponse | undefined;
-  readonly audience?: Audience | undefined;
+  readonly headers?: StoredHeaders | undefined;
   readonly approval?: Approval | undefined;
-  readonly callerHeaders?: CallerHeaders | undefined;
 };
-
-/** Accepts any value, because a load function of the application may break its contract. */
-export function callerHeadersOf(loaded: unknown): CallerHeaders | undefined {
-  return (Object(loaded) as LoadedResponse).callerHeaders;
-}
 
 /**
  * The estimated memory overhead of a cache entry (`entryBytes`), and the additional overhead for each invalidation
@@ -46,37 +31,22 @@ export function toResult(
   { config, mode }: Pick<CacheRuntime, 'config' | 'mode'>,
   key: CacheKey,
   loaded: LoadedResponse,
-  how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson'> & { readonly sources?: Sources },
+  how: Pick<LookUp, 'keep' | 'groups'> & { readonly sources?: Sources },
 ): LoadResult<Payload> {
   const version = mode.versionOf(key, loaded);
   if (typeof loaded !== 'object' || loaded === null || !('value' in loaded || loaded.absent === true))
     throw new TypeError(
       `The loader for ${listedKeyOf(key)} returned neither { value } nor { absent: true }. Return one of these, or use wrap, which takes the plain value. Nothing was stored.`,
     );
-  const groups = groupKeys(key, how.groups, loaded.groups);
-  const { ttlMs = config.ttlMs, staleWhileRevalidateMs, ...others } = how.keep ?? {};
+  // A route's entry can join further groups, so it needs its own list.
+  const groups = [...groupKeys(key, how.groups, loaded.groups)];
+  const keep = { ...how.keep, ttlMs: how.keep?.ttlMs ?? config.ttlMs };
   // The copy keeps work that outlives the load from changing the entry's sources.
   const sources = how.sources?.size ? new Map(how.sources) : undefined;
   const indexBytes = (groups.length + 2 * (sources?.size ?? 0)) * groupBytes;
   const bytes = groups.length > groupsPerEntryMax ? Infinity : entryBytes + 2 * key.length + indexBytes;
-  if (loaded.absent === true) {
-    const keep = { ...others, staleWhileRevalidateMs };
-    return { kind: 'absence', version, groups, sources, keep, ...(bytes === Infinity && { bytes }) };
-  }
-  const { value, response } = loaded;
-  // `staleWhileRevalidateMs` is ignored if the handler set a status or headers, because a background load has no
-  // response on which the handler could set them again.
-  const mayServeStale = response === undefined;
-  const payload = new Payload(value, response, { mayBeJson: how.mayKeepJson === true });
-  payload.audience = loaded.audience;
-  payload.approval = loaded.approval;
-  return {
-    kind: 'value',
-    value: payload,
-    bytes: bytes + payload.bytes,
-    version,
-    groups,
-    sources,
-    keep: { ...others, ttlMs, staleWhileRevalidateMs: mayServeStale ? staleWhileRevalidateMs : 0 },
-  };
+  const facts = { version, groups, sources, keep, approval: loaded.approval };
+  if (loaded.absent === true) return { kind: 'absence', ...facts, ...(bytes === Infinity && { bytes }) };
+  const value = new Payload(loaded.value, loaded.headers);
+  return { kind: 'value', value, bytes: bytes + value.bytes, ...facts };
 }

@@ -1,5 +1,4 @@
 import type { RetentionOptions } from '../core/coherent-cache.js';
-import type { Miss } from '../core/look-up.js';
 import type { Version } from '../core/version.js';
 
 /** Options of a route or of `wrap` that apply when database writes invalidate the cache (`followPostgres`). */
@@ -36,12 +35,6 @@ export interface LookUp extends DatabaseTerms {
    */
   readonly mayHide?: ((error: unknown) => boolean) | undefined;
   /**
-   * The cache miss that the HTTP fast path has already found for this request. Only `CacheInterceptor` sets this.
-   *
-   * @internal
-   */
-  readonly miss?: Miss | undefined;
-  /**
    * True if the load never uses its abort signal, which is expensive to create. Only the interceptor sets this.
    *
    * @internal
@@ -61,8 +54,6 @@ export interface LookUp extends DatabaseTerms {
   readonly route?: string | undefined;
   /** @internal The route's `@Cached` options. Only the interceptor sets this. */
   readonly routeOptions?: RouteOptions | undefined;
-  /** @internal True if a value that cannot be copied may be stored in its JSON form. Only the interceptor sets this. */
-  readonly mayKeepJson?: boolean | undefined;
 }
 
 /**

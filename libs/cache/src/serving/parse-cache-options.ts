@@ -91,7 +91,6 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     minimumVersionHeader,
     groupsHeader: options.groupsHeader ?? false,
     logDecisions: options.logDecisions ?? false,
-    fastPath: options.fastPath ?? true,
     metrics: options.metrics,
   };
   if (check.problems.length > 0) throw new CacheOptionsError('CoherentCacheModule', check.problems);

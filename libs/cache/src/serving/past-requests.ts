@@ -40,6 +40,8 @@ const outcomeReasons = {
     outcome: 'bypass',
     because: 'The request had a user and the route is neither public nor private.',
   },
+  inputs: { outcome: 'bypass', because: 'The method can use the request, the response or a request-scoped provider.' },
+  arguments: { outcome: 'bypass', because: "The method's arguments could not be part of a key." },
   'for-one': {
     outcome: 'bypass',
     because: 'The response could not be shared with other clients. Its Cache-Status header gives the reason.',
@@ -63,7 +65,7 @@ export interface PastOutcome {
    * - `hit`: `fresh`, `absent`, `stale`, `stale-on-error`.
    * - `miss`: `not-held`, `outlived`, `below-minimum`, `joined`, `overtaken`, `changing`.
    * - `bypass`: `write`, `database`, `uncacheable`, `paused`, `no-lease`, `method`, `authorization`, `cookie`,
-   *   `authenticated`, `for-one`, `user`, `request-body`.
+   *   `authenticated`, `for-one`, `user`, `request-body`, `inputs`, `arguments`.
    * - `error`: `overloaded`, `failed`.
    */
   readonly reason: OutcomeReason;

@@ -8,27 +8,11 @@ import { groupKeys } from './group-keys.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import { UncopyableError } from './response/copy.js';
 import type { Payload } from './response/payload.js';
-import { BufferedStream } from './response/streamed-body.js';
-import { callerHeadersOf, toResult } from './load-result.js';
+import { toResult } from './load-result.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 
-export type PerformedLoad = LoadResult<Payload> & {
-  readonly isUncacheable?: boolean;
-  /** The response headers that may belong to the load's caller. A comparison ignores them. */
-  readonly callerHeaders?: readonly string[];
-};
-
-/** A response that is unshareable only because of its headers. The rest of it can still be compared with an entry. */
-export class ResponseForCaller extends UnshareableResponse {
-  constructor(
-    request: object,
-    result: unknown,
-    readonly load: PerformedLoad,
-  ) {
-    super('header', request, result);
-  }
-}
+export type PerformedLoad = LoadResult<Payload> & { readonly isUncacheable?: boolean };
 
 export interface RequestedLoad {
   readonly key: CacheKey;
@@ -69,12 +53,10 @@ export async function performLoad(
       }),
       expiresAt: how.keep?.ttlMs === undefined ? scope.expiresAt : undefined,
     };
-    const performed =
-      tracked === undefined ? { ...result, version: scope.versionOf(result.version) } : withReads(result, tracked);
-    return checkCallerHeaders(runtime, how.request ?? load, loaded, performed);
+    return tracked === undefined ? { ...result, version: scope.versionOf(result.version) } : withReads(result, tracked);
   } catch (error) {
     if (!(error instanceof UncopyableError)) throw error;
-    advice.uncopyable(key, error, how.routeOptions);
+    advice.uncopyable(key, error);
     currentLoad()?.add(groupKeys(key, groups, loaded.groups));
     throw new UnshareableResponse('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
   }
@@ -82,8 +64,8 @@ export async function performLoad(
 
 function withReads(result: LoadResult<Payload>, tracked: TrackedLoad<unknown>): PerformedLoad {
   const { readAt, isUncacheable, isPaused } = tracked;
-  // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.
-  const groups = [...(result.groups ?? [])];
+  // The identity of this array is used to find the entry's route.
+  const { groups = [] } = result;
   tracked.storedAs(groups);
   return {
     ...result,
@@ -92,27 +74,6 @@ function withReads(result: LoadResult<Payload>, tracked: TrackedLoad<unknown>): 
     isUncacheable,
     ...((isUncacheable || isPaused) && { bytes: Infinity }),
   };
-}
-
-/**
- * This check comes last, because its warning advises `storeHeaders`, which helps only if nothing else prevents sharing.
- *
- * @throws ResponseForCaller if the result would otherwise be shared with headers that may belong to its caller.
- */
-function checkCallerHeaders(
-  { advice }: CacheRuntime,
-  request: object,
-  loaded: Loaded<unknown>,
-  performed: PerformedLoad,
-): PerformedLoad {
-  const headers = callerHeadersOf(loaded);
-  if (headers === undefined) return performed;
-  const load = { ...performed, callerHeaders: headers.names };
-  if (load.isUncacheable === true) return load;
-  advice.callerHeaders(headers.route, headers.names);
-  // Buffering has consumed the handler's own stream.
-  const body = loaded.absent === true ? undefined : loaded.value;
-  throw new ResponseForCaller(request, body instanceof BufferedStream ? body.again() : headers.result, load);
 }
 
 /** Shortens the lifetime of an entry without its own `ttlMs` to the one that its load has inherited. */

@@ -103,11 +103,12 @@ export class ReadThrough implements Reader {
   lookUp(key: StoredKey, load: Load<unknown>, how: LookUp = {}): Served | Promise<Served> {
     const { runtime } = this;
     const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
-    const outer = currentLoad();
+    // A route's lookup is inside the scope of its own request, which is no load.
+    const outer = how.routeOptions === undefined ? currentLoad() : undefined;
     outer?.inheritTtl(dependentTtlOf(how));
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
     const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
-    const endRead = beginNestedRead(runtime, key);
+    const endRead = outer && beginNestedRead(runtime, key);
     const served = runtime.mode.read(request, this);
     if (served instanceof Promise) return this.recordOutcomeOf(key, served, endRead);
     this.note(key, reasonOf(served.as));
@@ -145,10 +146,12 @@ export class ReadThrough implements Reader {
     if ('because' in decision && decision.because === 'request') counters.belowMinimum += 1;
     switch (decision.kind) {
       case 'hit':
-      case 'stale-hit':
-        if (decision.kind === 'stale-hit' && decision.revalidation !== undefined)
-          this.revalidate(decision.revalidation, request);
-        return mode.checkHit(decision, request, now, this) ?? this.hit(decision, request, now);
+      case 'stale-hit': {
+        const serveHeld = (): Served | Promise<Served> =>
+          mode.checkHit(decision, request, now, this) ?? this.hit(decision, request, now);
+        if (decision.kind === 'hit' || decision.revalidation === undefined) return serveHeld();
+        return this.revalidate(decision.revalidation, request, serveHeld);
+      }
       case 'join':
         counters.collapsed += 1;
         return this.joined(decision.ticket, decision.because, request);
@@ -194,7 +197,7 @@ export class ReadThrough implements Reader {
     const { runtime } = this;
     const served = countHit(runtime.counters, decision, now);
     runtime.mode.hit(served.entry);
-    if (decision.kind !== 'hit' || !isSampled(runtime, request.how.request)) return served;
+    if (decision.kind !== 'hit' || !isSampled(runtime)) return served;
     return verify(runtime, served.entry, request).then(() => served);
   }
 
@@ -242,7 +245,7 @@ export class ReadThrough implements Reader {
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
     if (mode.isHeldOff(key)) return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
     const arrival = { since, groups: () => groupKeys(key, how.groups) };
-    const decision = serve(state, key, now, how.minimum, how.miss, arrival);
+    const decision = serve(state, key, now, how.minimum, arrival);
     return { decision, detail: decision.kind === 'pass' && leaseInForce(state.lease, now) ? 'overtaken' : 'lease' };
   }
 
@@ -262,13 +265,24 @@ export class ReadThrough implements Reader {
   }
 
   /**
-   * Reloads an expired entry in the background, after the caller has been served. If the load fails, the entry is left
-   * unchanged.
+   * Reloads an expired entry. If the load fails, the entry is left unchanged. A route waits for the load, because one in
+   * the background would outlive what its interceptors provide, such as a connection.
    */
-  private revalidate(ticket: FillTicket, request: ReadRequest): void {
-    this.start(ticket, request).catch(() => {
+  private revalidate(
+    ticket: FillTicket,
+    request: ReadRequest,
+    serveHeld: () => Served | Promise<Served>,
+  ): Served | Promise<Served> {
+    const outcome = this.start(ticket, request);
+    if (request.how.routeOptions === undefined) {
       // The failure has already been counted in `loadErrors`. The next request loads again, or reports the error.
-    });
+      outcome.catch(() => undefined);
+      return serveHeld();
+    }
+    this.runtime.counters.misses += 1;
+    return this.forwarded(waitForOwn(outcome, request), { because: 'stale', collapsed: false }, request).catch((error: unknown) =>
+      error instanceof UnshareableResponse ? Promise.reject(error) : serveHeld(),
+    );
   }
 
   private async forwarded(

@@ -8,8 +8,7 @@ import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import type { CacheStore } from './cache-store.js';
 import { compareResults, compareWithError, inconclusive, statusOf, type Comparison } from './difference.js';
-import type { LookUp } from './look-up-terms.js';
-import { performLoad, ResponseForCaller, type PerformedLoad } from './perform-load.js';
+import { performLoad, type PerformedLoad } from './perform-load.js';
 import type { ReadRequest } from './read-request.js';
 import type { Payload } from './response/payload.js';
 import { destroyBody } from './response/streamed-body.js';
@@ -22,18 +21,10 @@ import { UnshareableResponse } from './response/unshareable-response.js';
 const invalidationMsMax = 3000;
 
 const logger = new Logger('CoherentCache');
-const samples = new WeakMap<object, boolean>();
 
-/**
- * Decides at random whether to compare a cache hit with a fresh load (the `verify` option).
- *
- * @param request - The decision is remembered for this request, so that the fast path and the interceptor agree.
- */
-export function isSampled({ config }: CacheRuntime, request: object | undefined): boolean {
-  if (config.verify === 0) return false;
-  const isChosen = (request && samples.get(request)) ?? Math.random() < config.verify;
-  if (request !== undefined) samples.set(request, isChosen);
-  return isChosen;
+/** Decides at random whether to compare a cache hit with a fresh load (the `verify` option). */
+export function isSampled({ config }: CacheRuntime): boolean {
+  return config.verify > 0 && Math.random() < config.verify;
 }
 
 /** Reloads the value of a cache hit, and compares the two. */
@@ -46,31 +37,21 @@ export async function compareWithLoad(
   const { fillTimeoutMs } = runtime.config;
   const signal = fillTimeoutMs === undefined ? new AbortController().signal : AbortSignal.timeout(fillTimeoutMs);
   const comparison = await performLoad(runtime, request, signal).then(
-    (fresh) => compareWithFresh(runtime, entry, fresh, how),
+    (fresh) => compareWithFresh(runtime, entry, fresh),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);
       // An exception filter may turn an error without a status into a 4xx, and a handler may have sent a redirect
       // itself. Neither proves a difference, but the next request must run the handler.
       const isInDoubt =
         error instanceof UnshareableResponse
-          ? error.because === 'sent'
+          ? error.because === 'ended'
           : statusOf(error) === undefined && (how.keep?.staleIfErrorMs ?? 0) === 0;
       if (isInDoubt && heldUnder(runtime.state, key) === entry) remove(runtime.state, key);
-      return compareWithFailure(runtime, entry, error, how);
+      return compareWithError(error);
     },
   );
   runtime.counters.verified += 1;
   return comparison;
-}
-
-/** Compares an entry with a load that has stored nothing, because it failed or its response cannot be shared. */
-export function compareWithFailure(
-  store: Pick<CacheStore, 'state'>,
-  entry: Entry<Payload>,
-  error: unknown,
-  how: LookUp,
-): Comparison {
-  return error instanceof ResponseForCaller ? compareWithFresh(store, entry, error.load, how) : compareWithError(error);
 }
 
 /**
@@ -81,11 +62,10 @@ function compareWithFresh(
   { state }: Pick<CacheStore, 'state'>,
   entry: Entry<Payload>,
   fresh: PerformedLoad,
-  how: LookUp,
 ): Comparison {
   const reads = [...(fresh.groupsReadAt ?? [])];
   const isOutdated = reads.some(([group, tick]) => groupChangedSince(state.changes, tick, [group]));
-  return isOutdated ? inconclusive : compareResults(entry, fresh, how);
+  return isOutdated ? inconclusive : compareResults(entry, fresh);
 }
 
 /**

@@ -9,7 +9,6 @@ import type { CoherentCacheOptions } from '../serving/cache-options.js';
 import { createRuntime } from '../serving/cache-runtime.js';
 import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { holdLease } from './hold-lease.js';
 
@@ -32,10 +31,6 @@ export interface TestingCacheOptions extends Partial<CoherentCacheOptions> {
  * {@link holdLease}.
  */
 export function createTestingCache(options: TestingCacheOptions = {}): CoherentCache {
-  return assembleCache(options);
-}
-
-function assembleCache(options: TestingCacheOptions, application?: InspectedApplication): CoherentCache {
   const { scheduler = systemScheduler, epoch = 1, leaseMs = Number.MAX_SAFE_INTEGER, isGlobal: _, ...given } = options;
   const config = parseCacheOptions({
     subscriberId: 'test',
@@ -46,7 +41,7 @@ function assembleCache(options: TestingCacheOptions, application?: InspectedAppl
     ...given,
   });
   const store = createStore(config, scheduler);
-  const cache = new CoherentCache(createRuntime(store, chooseMode(store), application));
+  const cache = new CoherentCache(createRuntime(store, chooseMode(store)));
   holdLease(cache, { epoch, leaseMs });
   return cache;
 }
@@ -71,15 +66,8 @@ export class CoherentCacheTestingModule {
       module: CoherentCacheTestingModule,
       global: options.isGlobal ?? false,
       imports: [DiscoveryModule],
-      providers: [
-        {
-          provide: CoherentCache,
-          inject: [INSPECTED_APPLICATION],
-          useFactory: (application: InspectedApplication) => assembleCache(options, application),
-        },
-        ...cacheServing,
-      ],
-      exports: [CoherentCache, CacheInterceptor, INSPECTED_APPLICATION],
+      providers: [{ provide: CoherentCache, useFactory: () => createTestingCache(options) }, ...cacheServing],
+      exports: [CoherentCache, CacheInterceptor],
     };
   }
 }

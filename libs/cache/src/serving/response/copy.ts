@@ -265,7 +265,7 @@ const privateStateByPrototype = new WeakMap<object, boolean>();
  */
 const privateNames = /\.#[\p{ID_Start}$_]|_classPrivate|_class_private|__private[GS]et|\.get\(this\)|\[native code\]/u;
 
-function hasPrivateState(prototype: object): boolean {
+export function hasPrivateState(prototype: object): boolean {
   const known = privateStateByPrototype.get(prototype);
   if (known !== undefined) return known;
   // A built-in iterator has no constructor.

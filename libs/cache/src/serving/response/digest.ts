@@ -10,9 +10,9 @@ import { BufferedStream } from './streamed-body.js';
  * Returns a digest that is the same in all processes for equal values with equal groups. It is undefined if a caller
  * could distinguish two such values, for example by a function in them or by the headers of a response.
  */
-export function digestOf({ held, response, fingerprint }: Payload, groups: readonly CacheKey[]): string | undefined {
+export function digestOf({ held, headers, fingerprint }: Payload, groups: readonly CacheKey[]): string | undefined {
   if ('digest' in fingerprint) return fingerprint.digest;
-  if (response !== undefined || held instanceof BufferedStream) return undefined;
+  if (headers !== undefined || held instanceof BufferedStream) return undefined;
   const parts: unknown[] = [[...groups].sort()];
   const isReliable = describe(held, parts, new Map());
   return (fingerprint.digest = isReliable

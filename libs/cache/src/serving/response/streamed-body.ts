@@ -48,9 +48,8 @@ export class BufferedStream {
     return { headers, bytes: Buffer.concat(this.chunks.map((chunk) => Buffer.from(chunk))) };
   }
 
-  /** What the ETag is computed from. It includes a file's name and type, because a 304 does not repeat them. */
-  get contents(): readonly (string | Uint8Array)[] {
-    return this.like instanceof StreamableFile ? [JSON.stringify(this.like.getHeaders()), ...this.chunks] : this.chunks;
+  get bytes(): number {
+    return this.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   }
 }
 

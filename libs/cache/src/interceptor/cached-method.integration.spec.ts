@@ -3,11 +3,10 @@ import 'reflect-metadata';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
-import { Controller, ForbiddenException, Get, Param, UseInterceptors, type INestApplication } from '@nestjs/common';
+import { Controller, ForbiddenException, Get, Param, UseInterceptors } from '@nestjs/common';
 import { map, of, type Observable } from 'rxjs';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
-import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { cacheGroup } from '../core/cache-key.js';
 import { absent, versioned } from '../serving/loaded.js';
 import { createGate } from '../testing/gate.js';
@@ -64,13 +63,7 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
       '[1] [2] [3]',
       /Declare the method async/,
     ],
-    [
-      'another argument',
-      (method) => afterPromise(method, 'fox'),
-      async () => ++loads,
-      '[1] [2] [3]',
-      /changes the method's arguments/,
-    ],
+    ['another argument', (method) => afterPromise(method, 'fox'), async () => ++loads, '[1] [1] [1]'],
   ])(
     'gives the wrapper the result that it expects of %s',
     async (_form, wrapper, method, expected, warning = undefined) => {
@@ -110,7 +103,7 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
       (app) => app.useGlobalPipes({ transform }),
     );
     const isHit = async () => (await shop.get('/toys/tux')).headers['cache-status']?.includes('; hit');
-    expect([await isHit(), await isHit(), await isHit()]).toEqual([false, false, true]);
+    expect([await isHit(), await isHit()]).toEqual([false, true]);
 
     shop.cache.invalidate(key);
 
@@ -138,19 +131,22 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
     expect(cache.stats()).toMatchObject({ misses: 1, keys: [] });
   });
 
-  it('inherits the ttlMs of a wrap in a pipe, but not of one in the wrapper', async () => {
+  it.each([
+    [300_000, 600_000],
+    [600_000, 300_000],
+  ])('inherits the shorter ttlMs of a wrap in the wrapper, %i, and of one in a pipe, %i', async (inWrapper, inPipe) => {
     const wrapFor = (ttlMs: number): Promise<number> => shop.cache.wrap(`rates/${ttlMs}`, () => 1, { keep: { ttlMs } });
     const toys = toysWith(
-      (method, name) => wrapFor(1).then(() => method(name)),
+      (method, name) => wrapFor(inWrapper).then(() => method(name)),
       async () => [],
     );
     const shop = await start({ ...toys, cache: { ttlMs: 3_600_000 } }, (app) =>
-      app.useGlobalPipes({ transform: () => wrapFor(600_000) }),
+      app.useGlobalPipes({ transform: () => wrapFor(inPipe) }),
     );
 
     await shop.get('/toys/tux');
 
-    expect(shop.cache.explain('toys/tux').freshForMs).toBeCloseTo(600_000, -5);
+    expect(shop.cache.explain('toys/tux').freshForMs).toBeCloseTo(300_000, -5);
   });
 
   it('does not keep the result of a method that outlives its wrapper', async () => {
@@ -243,43 +239,35 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
     expect(hit.headers['cache-status']).toContain('; hit');
   });
 
-  it("stores nothing under the wrong key if the wrapper runs one request's call in the context of another", async () => {
-    const queue: (() => void)[] = [];
-    const inPairs: Wrapper = (method, name) =>
-      new Promise((resolve) => {
-        if (queue.push(() => resolve(method(name))) === 2) for (const run of queue.splice(0)) run();
-      });
-    const { get } = await start(toysWith(inPairs, async (name) => name));
-    const read = (...names: string[]) => Promise.all(names.map(async (name) => (await get(`/toys/${name}`)).body));
+  it.each<CachedOptions>([{}, { key: ({ name }) => `toys/${name}`, ignoreHeaders: ['*'] }])(
+    "serves no wrong result with %j if the wrapper runs one request's call in the context of another",
+    async (options) => {
+      const queue: (() => void)[] = [];
+      const inPairs: Wrapper = (method, name) =>
+        new Promise((resolve) => {
+          if (queue.push(() => resolve(method(name))) === 2) for (const run of queue.splice(0)) run();
+        });
+      const { get } = await start(toysWith(inPairs, async (name) => name, options));
+      const read = (...names: string[]) => Promise.all(names.map(async (name) => (await get(`/toys/${name}`)).body));
 
-    const bodies = [await read('tux', 'fox'), await read('tux', 'tux'), await read('fox', 'fox')];
+      const bodies = [await read('tux', 'fox'), await read('tux', 'tux'), await read('fox', 'fox')];
 
-    expect(bodies.flat()).toEqual(['tux', 'fox', 'tux', 'tux', 'fox', 'fox']);
-  });
+      expect(bodies.flat()).toEqual(['tux', 'fox', 'tux', 'tux', 'fox', 'fox']);
+    },
+  );
 
-  it.each<CachedOptions>([{ fastPath: true }, { public: true }, { scope: 'private', user: () => 'ada' }])(
-    'runs a check on every path to a hit with %j',
+  it.each<CachedOptions>([{ public: true }, { scope: 'private', user: () => 'ada' }])(
+    'runs a check on a hit with %j',
     async (options) => {
       let isAllowed = true;
-      let app!: INestApplication;
       const check: Wrapper = (method, name) => (isAllowed ? method(name) : Promise.reject(new ForbiddenException()));
-      const key = () => 'toys/tux' as const;
-      const toys = toysWith(check, async () => [], { ...options, key });
-      const { get, cache } = await start(
-        { ...toys, cache: { ignoreHeaders: ['*'], perHost: false } },
-        (it) => (app = it),
-      );
-      const rawPaths = [app, 'unchecked' as const].map((before) =>
-        createRawFastPath(cache, { prefix: '/toys/', key, before }),
-      );
+      const { get } = await start(toysWith(check, async () => [], options));
       await get('/toys/tux');
       expect((await get('/toys/tux')).headers['cache-status']).toContain('; hit');
 
       isAllowed = false;
 
       expect((await get('/toys/tux')).status).toBe(403);
-      const request = { method: 'GET', url: '/toys/tux', headers: {} };
-      expect(rawPaths.map((serve) => serve(request as never, {} as never))).toEqual([false, false]);
     },
   );
 });

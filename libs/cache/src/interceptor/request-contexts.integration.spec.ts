@@ -24,8 +24,8 @@ import type * as Cls from 'nestjs-cls';
 import { map } from 'rxjs';
 
 import { adapters } from '../../test/route-application.js';
-import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
-import { Cached } from '../interceptor/cached.decorator.js';
+import { CacheInterceptor } from './cache.interceptor.js';
+import { Cached } from './cached.decorator.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
 import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.module.js';
@@ -55,20 +55,12 @@ interface Context extends Pick<ModuleMetadata, 'imports'> {
   prepare?(app: INestApplication): unknown;
 }
 
-function reject(): never {
-  throw new Error('No user is logged in.');
-}
-
-/** Its getter and its proxy throw, so the cache must not call the getter, and must tolerate the proxy. */
 @Injectable({ scope: Scope.REQUEST })
 class Paging {
   @Inject(REQUEST) readonly request!: object;
-  readonly tenant = new Proxy({}, { get: reject, getPrototypeOf: reject, ownKeys: reject });
   total?: number;
 
-  constructor(@Optional() @Inject('missing') readonly missing: unknown) {
-    Object.defineProperty(this, 'user', { enumerable: true, get: reject });
-  }
+  constructor(@Optional() @Inject('missing') readonly missing: unknown) {}
 }
 
 const totals = <T>(token: unknown, useFactory: (context: T) => Totals): Provider => ({
@@ -125,7 +117,7 @@ describe.each(adapters)('a cached route on %s', (_, adapter) => {
     @UseInterceptors(CacheInterceptor)
     class ToysController {
       constructor(@Inject('totals') private readonly totals: Totals) {}
-      @Get() @Cached() async list() {
+      @Get() @Cached({ inputs: () => [] }) async list() {
         await handler(this.totals);
         return versioned(['tux'], { epoch: 1, sequence: 1 });
       }
@@ -162,7 +154,6 @@ describe.each(adapters)('a cached route on %s', (_, adapter) => {
   describe.each([
     ['ClsService', inCls],
     ['AsyncLocalStorage', inStorage],
-    ['Paging', inProvider],
   ])('whose outer interceptor reads a value from %s', (name, context) => {
     it('gives every client the value that the handler left there, and warns once', async () => {
       const warn = jest.spyOn(Logger.prototype, 'warn').mockClear();
@@ -190,6 +181,12 @@ describe.each(adapters)('a cached route on %s', (_, adapter) => {
 
       expect(await pages).toMatchObject([withTotal, withTotal, withTotal]);
     });
+  });
+
+  it('has no hits if an interceptor injects the same request-scoped provider, even indirectly', async () => {
+    const { get } = await start(inProvider, (totals) => totals.set(42));
+
+    expect([await get(), await get()]).toMatchObject([withTotal, { ...withTotal, how: 'cache; fwd=bypass; detail=inputs' }]);
   });
 
   it('has hits if the handler changes a request-scoped provider that no interceptor injects', async () => {

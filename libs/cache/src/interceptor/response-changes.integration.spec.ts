@@ -1,6 +1,5 @@
 import 'reflect-metadata';
 
-import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
@@ -11,7 +10,6 @@ import {
   Req,
   Res,
   StreamableFile,
-  UseGuards,
   UseInterceptors,
   type NestInterceptor,
 } from '@nestjs/common';
@@ -24,7 +22,7 @@ import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached, type CachedOptions } from './cached.decorator.js';
 
 type Request = { headers: Record<string, string>; user?: string };
-type Reply = { header(name: string, value: string): unknown; removeHeader(name: string): unknown };
+type Reply = { header(name: string, value: string | string[]): unknown; getHeader(name: string): string; removeHeader(name: string): unknown };
 type Handler = (request: Request, reply: Reply) => unknown;
 
 const ann = { authorization: 'ann' };
@@ -43,7 +41,7 @@ const intercepting = (handler: Handler): NestInterceptor => ({
   },
 });
 
-describe.each(adapters)('the response headers that a load sets, on %s', (platform, adapter) => {
+describe.each(adapters)('the response headers that a method sets, on %s', (_, adapter) => {
   const startApplication = routeApplication(adapter);
 
   async function start(
@@ -55,20 +53,12 @@ describe.each(adapters)('the response headers that a load sets, on %s', (platfor
       after = [] as NestInterceptor[],
     } = {},
   ) {
-    const login = {
-      canActivate(context: { switchToHttp(): { getRequest(): Request } }) {
-        const request = context.switchToHttp().getRequest();
-        if (request.headers['x-request-id'] !== undefined) request.user = 'ann';
-        return true;
-      },
-    };
     @Controller('toys')
     class Toys {
       @Get()
       @Header('X-Declared-Token', 'the same for all')
-      @UseGuards(login)
       @UseInterceptors(...before, CacheInterceptor, ...after)
-      @Cached(options.scope === 'private' ? options : { public: true, ...options })
+      @Cached(options.scope === 'private' ? options : { public: true, inputs: () => [], ...options })
       list(@Req() request: never, @Res({ passthrough: true }) reply: never) {
         return handler(request, reply);
       }
@@ -82,95 +72,51 @@ describe.each(adapters)('the response headers that a load sets, on %s', (platfor
     return { ...app, get, second };
   }
 
-  describe('are stored', () => {
-    it('if they are content headers, or come from @Header', async () => {
-      const names =
-        'Content-Language Access-Control-Allow-Credentials Cache-Control CDN-Cache-Control ETag Last-Modified Expires Pragma Age Date Location Link Accept-Ranges Server-Timing X-Response-Time X-Total-Count';
-      const { second, warnings } = await start((request, reply) =>
-        names.split(' ').map((name) => setting(name)(request, reply)),
-      );
+  it('are stored if storeHeaders lists them in any case', async () => {
+    const { second, warnings } = await start(setting('x-next-token'), { options: { storeHeaders: ['X-Next-TOKEN'] } });
 
-      expect(await second(ann)).toMatchObject({
-        how: expect.stringContaining('; hit'),
-        headers: { 'x-total-count': '1', 'x-declared-token': 'the same for all' },
-      });
-      expect(warnings).toEqual([]);
+    expect(await second(ann)).toMatchObject({
+      how: expect.stringContaining('; hit'),
+      headers: { 'x-next-token': '1', 'x-declared-token': 'the same for all' },
     });
-
-    it.each(['x-page', 'x-author', 'x-oauth-scopes'])(
-      'for an anonymous request with the neutral name %s',
-      async (name) => {
-        const { second } = await start(setting(name));
-
-        expect(await second()).toMatchObject({ how: expect.stringContaining('; hit'), headers: { [name]: '1' } });
-      },
-    );
-
-    it('if storeHeaders lists them in any case', async () => {
-      const { second } = await start(setting('x-next-token'), { options: { storeHeaders: ['X-Next-TOKEN'] } });
-
-      expect(await second(ann)).toMatchObject({
-        how: expect.stringContaining('; hit'),
-        headers: { 'x-next-token': '1' },
-      });
-    });
+    expect(warnings).toEqual([]);
   });
 
-  it('do not include those that are set outside the load, or that it removes', async () => {
-    const { get } = await start((_, reply) => (reply.removeHeader('x-declared-token'), ['tux']), {
-      before: [intercepting(renew)],
-    });
+  it.each(['before', 'after'])('do not include those of an interceptor %s the cache, even if listed', async (place) => {
+    const { get } = await start(() => ['tux'], { [place]: [intercepting(renew)], options: { storeHeaders: ['x-auth-token'] } });
     await get(ann);
 
     expect(await get(bob)).toMatchObject({ how: expect.stringContaining('; hit'), token: 'for-bob' });
   });
 
   describe('prevent sharing', () => {
-    it.each<Record<string, string>>([ann, { cookie: 'a=b' }, { 'x-request-id': 'the guard sets user' }])(
-      'for a request with %j',
-      async (headers) => {
-        const { second } = await start(setting('x-page'));
+    describe.each<Record<string, string>>([{}, ann])('for a request with %j', (headers) => {
+      it.each(['x-visitor', 'link', 'x-total-count', 'etag', 'content-language'])('with the name %s', async (name) => {
+        const { second } = await start(setting(name));
 
-        expect(await second(headers)).toMatchObject({
-          how: 'cache; fwd=bypass; detail=header',
-          body: '["tux"]',
-          headers: { 'x-page': '1' },
-        });
-      },
-    );
-
-    it.each<[string, Handler]>([
-      ['sets the user', (request) => (request.user = 'ann')],
-      ['removes the credentials', (request) => delete request.headers['authorization']],
-    ])('if an inner interceptor %s', async (title, change) => {
-      const { second } = await start(setting('x-page'), { after: [intercepting(change)] });
-
-      // On NodeAdapter, the cache assumes that later code reads the request, so the new property alone prevents sharing.
-      const detail = platform === 'NodeAdapter' && title === 'sets the user' ? 'locals' : 'header';
-      expect((await second(title === 'sets the user' ? {} : ann)).how).toContain(`detail=${detail}`);
+        expect(await second(headers)).toMatchObject({ how: 'cache; fwd=bypass; detail=header', body: '["tux"]', headers: { [name]: '1' } });
+      });
     });
 
-    it.each([
-      'Authorization',
-      'X-AccessToken',
-      'X-Session-Id',
-      'X-CSRF',
-      'XSRF-Value',
-      'X-JWT',
-      'Auth',
-      'X-Auth',
-      'X-Auth-Key',
-    ])('for an anonymous request with the name %s', async (name) => {
-      const { second } = await start(setting(name));
+    it.each<[string, Handler, string | undefined]>([
+      ['removes', (_, reply) => reply.removeHeader('x-auth-token'), undefined],
+      ['appends a member to', (_, reply) => reply.header('x-auth-token', `${reply.getHeader('x-auth-token')}, 1`), 'for-bob, 1'],
+      ['appends a line to', (_, reply) => reply.header('x-auth-token', [reply.getHeader('x-auth-token'), '1']), 'for-bob, 1'],
+    ])('even of a listed header that the method %s', async (_, change, token) => {
+      const { get } = await start((request, reply) => (change(request, reply), ['tux']), {
+        before: [intercepting(renew)],
+        options: { storeHeaders: ['x-auth-token'] },
+      });
+      await get(ann);
 
-      expect((await second()).how).toContain('detail=header');
+      expect(await get(bob)).toMatchObject({ how: 'cache; fwd=bypass; detail=header', token });
     });
 
     it.each<[string, CachedOptions]>([
       ['public', {}],
       ['private', { scope: 'private', user: () => 'one tenant' }],
     ])('on a %s route, with one warning that has no value', async (_, options) => {
-      const { get, warnings } = await start(() => ['tux'], { options, after: [intercepting(renew)] });
+      const { get, warnings } = await start(renew, { options });
 
       expect([await get(ann), await get(bob)]).toMatchObject([{ token: 'for-ann' }, { token: 'for-bob' }]);
       expect(warnings).toEqual([expect.stringMatching(/Toys\.list.*storeHeaders: \["x-auth-token"\]/)]);
@@ -203,10 +149,10 @@ describe.each(adapters)('the response headers that a load sets, on %s', (platfor
     ['set-cookie', setting('Set-Cookie')],
     ['cache-control', (_, reply) => (reply.header('Cache-Control', 'no-store'), [])],
     ['vary', (_, reply) => (reply.header('Vary', '*'), [])],
-    ['uncopyable', () => ({ toy: new EventEmitter() })],
+    ['status', (_, reply) => ((reply as never as { status(code: number): void }).status(201), [])],
   ])('yield to the refusal %s, which storeHeaders does not lift', async (reason, handler) => {
     const { second, warnings } = await start((request, reply) => (renew(request, reply), handler(request, reply)), {
-      options: { storeHeaders: ['set-cookie'] },
+      options: { storeHeaders: ['set-cookie', 'cache-control', 'vary'] },
       before: [intercepting(() => undefined)],
     });
 
@@ -214,22 +160,17 @@ describe.each(adapters)('the response headers that a load sets, on %s', (platfor
     expect(warnings.filter((line) => line.includes('storeHeaders'))).toEqual([]);
   });
 
-  it('are left out when verify compares a load that cannot be shared', async () => {
-    let price = 10;
+  it('are compared by verify, whose own call leaves none behind', async () => {
+    let page = 1;
     const mismatches: string[] = [];
-    const { get } = await start(
-      (request, reply) => (reply.header('x-page', String(request.headers['cookie'])), { price }),
-      {
-        cache: { verify: 1, onMismatch: ({ path }) => void mismatches.push(path) },
-      },
-    );
+    const { get } = await start((_, reply) => (reply.header('x-page', String(page)), ['tux']), {
+      options: { storeHeaders: ['x-page'] },
+      cache: { verify: 1, onMismatch: ({ path }) => void mismatches.push(path) },
+    });
     await get();
+    page = 2;
 
-    expect((await get({ cookie: 'a=b' })).how).toContain('; hit');
-    expect(mismatches).toEqual([]);
-    price = 11;
-    await get({ cookie: 'a=b' });
-    expect(mismatches).toEqual(['price']);
+    expect([(await get()).headers['x-page'], mismatches]).toEqual(['1', ['header x-page']]);
   });
 });
 

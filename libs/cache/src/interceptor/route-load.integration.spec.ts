@@ -3,7 +3,7 @@ import 'reflect-metadata';
 import { setImmediate } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
-import { Controller, Get, HttpException, Res, UseInterceptors, type NestInterceptor } from '@nestjs/common';
+import { Controller, Get, HttpException, Query, Res, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { map, retry } from 'rxjs';
 
 import { startFastify } from '../../test/fastify-application.js';
@@ -24,35 +24,28 @@ const counting: NestInterceptor = {
 };
 const toys = () => versioned(['tux'], { epoch: 1, sequence: 1 });
 
-async function start(interceptors: Parameters<typeof UseInterceptors>, handler: (reply: Reply) => unknown) {
+async function start(interceptors: Parameters<typeof UseInterceptors>, handler: (reply: Reply, query: never) => unknown) {
   @Controller('toys')
   @UseInterceptors(...interceptors)
   class ToysController {
-    @Get() @Cached() list(@Res({ passthrough: true }) reply: Reply) {
-      return handler(reply);
+    @Get() @Cached({ inputs: () => [] }) list(@Res({ passthrough: true }) reply: Reply, @Query() query: never) {
+      return handler(reply, query);
     }
   }
   return startFastify({ imports: [CoherentCacheTestingModule.forRoot()], controllers: [ToysController] });
 }
 
 describe('a request for a cached route', () => {
-  it('gives an outer interceptor the value, even if the client revalidates', async () => {
-    const app = await start([counting, CacheInterceptor], toys);
-    await app.inject('/toys');
+  it('gives a repeated load the arguments as they were before the method changed them', async () => {
+    let loads = 0;
+    const app = await start([CacheInterceptor], (_, query: { page?: string }) => {
+      const { page } = query;
+      delete query.page;
+      return versioned({ page }, { epoch: 1, sequence: ++loads });
+    });
+    app.get(CoherentCache).invalidate('toys/index', { epoch: 1, sequence: 2 });
 
-    const hit = await app.inject({ url: '/toys', headers: { 'if-none-match': '*' } });
-
-    expect([hit.statusCode, hit.json(), hit.headers.etag]).toEqual([200, { count: 1 }, undefined]);
-    expect(hit.headers['cache-status']).toContain('; hit');
-  });
-
-  it('keeps its ETag and 304 if the other interceptor runs inside the cache', async () => {
-    const app = await start([CacheInterceptor, counting], toys);
-    const { etag } = (await app.inject('/toys')).headers;
-
-    const hit = await app.inject({ url: '/toys', headers: { 'if-none-match': String(etag) } });
-
-    expect(hit.statusCode).toBe(304);
+    expect([(await app.inject('/toys?page=2')).json(), loads]).toEqual([{ page: '2' }, 2]);
   });
 
   it.each([
