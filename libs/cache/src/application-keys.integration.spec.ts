@@ -10,7 +10,7 @@ import { acrossTwo, inOneProcess, request, stopInstances } from '../test/caches-
 import { routeApplication } from '../test/route-application.js';
 import { coherentCacheManagerOptions } from './cache-manager/index.js';
 import { listedKeyOf, storedKeyOf } from './core/stored-key.js';
-import { Cached, CacheInterceptor, createRawFastPath, versioned, type CacheKey, type CoherentCache } from './index.js';
+import { Cached, CacheInterceptor, versioned, type CacheKey, type CoherentCache } from './index.js';
 import { createTestingCache } from './testing/coherent-cache-testing.module.js';
 import { createGate } from './testing/gate.js';
 import { ManualScheduler } from './testing/manual-scheduler.js';
@@ -70,11 +70,6 @@ describe('a key that imitates an internal entry', () => {
     mutate: (key, { cache }) => cache.mutate(key, () => planted),
     'groups and dependsOn': (key, { cache }) => cache.wrap('pages/1', () => cache.dependsOn(key), { groups: [key] }),
     'the key option of @Cached': (key, { get }) => get(`/users/any?key=${encodeURIComponent(key)}`),
-    'the key option of createRawFastPath': (key, { cache }) => {
-      const serve = createRawFastPath(cache, { prefix: '/raw/', key: () => key, before: 'unchecked' });
-      const incoming = { method: 'GET', url: '/raw/1', headers: { host: cache.runtime.firstHost } };
-      return serve(incoming as never, { writeHead: () => undefined, end: () => undefined } as never) && secret;
-    },
   };
 
   it.each(Object.entries(uses))('neither reads nor replaces it through %s', async (_, use) => {

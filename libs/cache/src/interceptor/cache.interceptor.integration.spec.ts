@@ -63,7 +63,7 @@ class ProductsController {
   }
 
   @Get(':name/counted')
-  @Cached({ key: ({ name }) => `counted/${name}`, staleWhileRevalidateMs: 60_000 })
+  @Cached({ key: ({ name }) => `counted/${name}`, staleWhileRevalidateMs: 60_000, inputs: () => [], storeHeaders: ['x-total-count'] })
   counted(
     @Param('name') name: string,
     @Res({ passthrough: true }) reply: { header(name: string, value: string): void },
@@ -73,7 +73,7 @@ class ProductsController {
   }
 
   @Get(':name/visited')
-  @Cached({ key: ({ name }) => `visited/${name}`, ignoreHeaders: ['*'] })
+  @Cached({ key: ({ name }) => `visited/${name}`, ignoreHeaders: ['*'], inputs: () => [] })
   async visited(
     @Param('name') name: string,
     @Res({ passthrough: true }) reply: { header(name: string, value: string): void },
@@ -120,13 +120,12 @@ describe('CacheInterceptor on Fastify', () => {
 
   const get = (url: string, headers: Record<string, string> = {}) => app.inject({ method: 'GET', url, headers });
 
-  it('sends Age, Cache-Status, and a strong ETag derived from the version and the body', async () => {
+  it('sends Age and Cache-Status', async () => {
     const miss = await get('/products/tux');
     await scheduler.advance(2_500);
     const hit = await get('/products/tux');
 
     expect(miss.headers).toMatchObject({
-      etag: '"3.1-yvS8OrNf2Z3o"',
       'cache-status': 'frontend; fwd=uri-miss; stored',
       'cache-control': 'no-cache',
       'content-type': 'application/json; charset=utf-8',
@@ -134,33 +133,12 @@ describe('CacheInterceptor on Fastify', () => {
     });
     expect(miss.headers['age']).toBeUndefined();
     expect(hit.headers).toMatchObject({
-      etag: '"3.1-yvS8OrNf2Z3o"',
       age: '2',
       'cache-status': 'frontend; hit; ttl=57',
     });
     expect(hit.json()).toEqual({ data: { name: 'tux', quantity: 10 } });
     expect(hit.rawPayload).toEqual(miss.rawPayload);
   });
-
-  it.each([
-    { ifNoneMatch: '"3.1-yvS8OrNf2Z3o"', status: 304 },
-    { ifNoneMatch: 'W/"3.1-yvS8OrNf2Z3o"', status: 304 },
-    { ifNoneMatch: '"1.1", "3.1-yvS8OrNf2Z3o"', status: 304 },
-    { ifNoneMatch: '*', status: 304 },
-    { ifNoneMatch: '"3.10-yvS8OrNf2Z3o"', status: 200 },
-    { ifNoneMatch: '3.1-yvS8OrNf2Z3o', status: 200 },
-  ])(
-    'responds with 304 only if If-None-Match matches the cached ETag ($ifNoneMatch gives $status)',
-    async ({ ifNoneMatch, status }) => {
-      await get('/products/tux');
-
-      const response = await get('/products/tux', { 'if-none-match': ifNoneMatch });
-
-      expect(response.statusCode).toBe(status);
-      expect(response.headers['etag']).toBe('"3.1-yvS8OrNf2Z3o"');
-      expect(response.rawPayload.length).toBe(status === 304 ? 0 : 37);
-    },
-  );
 
   it('responds to HEAD with the headers of GET and no body', async () => {
     await get('/products/tux');
@@ -169,7 +147,6 @@ describe('CacheInterceptor on Fastify', () => {
 
     expect(head.statusCode).toBe(200);
     expect(head.headers).toMatchObject({
-      etag: '"3.1-yvS8OrNf2Z3o"',
       'content-length': '37',
       'cache-status': expect.stringContaining('; hit;'),
     });
@@ -299,7 +276,6 @@ describe('CacheInterceptor on Fastify', () => {
 
     expect(bypassed.headers['cache-status']).toBe('frontend; fwd=bypass; detail=authorization');
     expect(bypassed.json()).toEqual({ data: { name: 'tux', quantity: 10 } });
-    expect(bypassed.headers['etag']).toBeUndefined();
     expect(open.headers['cache-status']).toContain('; hit;');
   });
 

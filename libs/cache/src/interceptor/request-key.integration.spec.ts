@@ -19,7 +19,6 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 
-import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { CoherentCacheModule } from '../module/coherent-cache.module.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { CacheInterceptor } from './cache.interceptor.js';
@@ -56,7 +55,7 @@ async function start(
 ) {
   @Controller('toys')
   class ToysController {
-    @Get(':name') @Cached({ public: true, key: () => 'toys/tux' }) async find(@Req() request: Request) {
+    @Get(':name') @Cached({ inputs: () => [], public: true, key: () => 'toys/tux' }) async find(@Req() request: Request) {
       return { value: await handler(request) };
     }
   }
@@ -99,16 +98,6 @@ describe.each([
       expect(await send(port, { headers: { 'content-length': '0' } })).toEqual(hit(''));
     },
   );
-
-  it('leaves a request with a body to the framework on the raw fast path', async () => {
-    const { app, cache, port } = await start(adapter(), echoBody);
-    const serveHit = createRawFastPath(cache, { prefix: '/toys/', key: () => 'toys/tux', before: app });
-    const rawPort = await listen(createServer((request, response) => serveHit(request, response) || response.end()));
-    await send(port, { headers: { host: 'shop' } });
-
-    expect(await send(rawPort, { headers: { host: 'shop' } })).toEqual(hit(''));
-    expect(await send(rawPort, { headers: { host: 'shop', 'content-length': '3' } }, 'one')).toEqual(miss(undefined));
-  });
 
   it('has hits and finds a wrong key if the server listens on a new port for each request', async () => {
     let price = 10;

@@ -25,13 +25,12 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 import { tap } from 'rxjs';
 
-import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { CoherentCacheModule } from '../module/coherent-cache.module.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { missesPerSample } from '../serving/miss-causes.js';
 import { createGate } from '../testing/gate.js';
 import { CacheInterceptor } from './cache.interceptor.js';
-import { Cached } from './cached.decorator.js';
+import { Cached, type CachedOptions } from './cached.decorator.js';
 
 interface Request {
   readonly headers: Record<string, string | undefined>;
@@ -48,18 +47,18 @@ const varyAfterwards = (value: string): NestInterceptor => ({
 });
 const agentOf = ({ headers }: Request) => [headers['user-agent']];
 
+/** These methods read only headers from the request. */
+const Declared = (options?: CachedOptions) => Cached({ inputs: () => [], storeHeaders: ['vary'], ...options });
+
 let slow = { arrivals: 0, gate: createGate() };
 
 @Controller('own')
 @UseInterceptors(CacheInterceptor)
 class OwnController {
-  @Get('path') @Cached() path(@Req() { headers }: Request) {
+  @Get('path') @Declared() path(@Req() { headers }: Request) {
     return [headers['x-tenant']];
   }
-  @Get('key/:name') @Cached({ key: ({ name }) => `keyed/${name}` }) key(@Req() { headers }: Request) {
-    return [headers['x-tenant']];
-  }
-  @Get('early') @Cached({ fastPath: true }) early(@Req() { headers }: Request) {
+  @Get('key/:name') @Declared({ key: ({ name }) => `keyed/${name}` }) key(@Req() { headers }: Request) {
     return [headers['x-tenant']];
   }
   @Get('rewritten')
@@ -70,68 +69,68 @@ class OwnController {
       return true;
     },
   } satisfies CanActivate)
-  @Cached()
+  @Declared()
   rewritten(@Req() { headers }: Request) {
     return [headers['x-tenant']];
   }
-  @Get('decorator') @Header('Vary', 'User-Agent') @Cached({ vary: ['dnt'] }) decorator(@Req() request: Request) {
+  @Get('decorator') @Header('Vary', 'User-Agent') @Declared({ vary: ['dnt'] }) decorator(@Req() request: Request) {
     return agentOf(request);
   }
-  @Get('middleware') @Cached() middleware(@Req() request: Request) {
+  @Get('middleware') @Declared() middleware(@Req() request: Request) {
     return agentOf(request);
   }
-  @Get('guard') @UseGuards(varyGuard('User-Agent')) @Cached({ ignoreHeaders: ['*'] }) guard(@Req() request: Request) {
+  @Get('guard') @UseGuards(varyGuard('User-Agent')) @Declared({ ignoreHeaders: ['*'] }) guard(@Req() request: Request) {
     return agentOf(request);
   }
-  @Get('handler') @Cached() handler(@Req() request: Request, @Res({ passthrough: true }) response: Response) {
+  @Get('handler') @Declared() handler(@Req() request: Request, @Res({ passthrough: true }) response: Response) {
     response.header('vary', 'User-Agent');
     return agentOf(request);
   }
-  @Get('language') @Cached() language(@Req() { headers }: Request, @Res({ passthrough: true }) response: Response) {
+  @Get('language') @Declared() language(@Req() { headers }: Request, @Res({ passthrough: true }) response: Response) {
     response.header('vary', 'Accept-Language');
     return [headers['accept-language']];
   }
-  @Get('encoding') @Cached() encoding(@Req() { headers }: Request, @Res({ passthrough: true }) response: Response) {
+  @Get('encoding') @Declared() encoding(@Req() { headers }: Request, @Res({ passthrough: true }) response: Response) {
     response.header('vary', 'Accept-Encoding');
     return [headers['accept-encoding']];
   }
   @Get('slow')
   @UseGuards({ canActivate: () => (++slow.arrivals === 2 && setImmediate(slow.gate.open), true) })
-  @Cached()
+  @Declared()
   async slow(@Req() request: Request, @Res({ passthrough: true }) response: Response) {
     await slow.gate.passed;
     response.header('vary', 'User-Agent');
     return agentOf(request);
   }
-  @Get('star') @UseGuards(varyGuard('*')) @Cached() star(@Req() request: Request) {
+  @Get('star') @UseGuards(varyGuard('*')) @Declared() star(@Req() request: Request) {
     return agentOf(request);
   }
-  @Get('cors') @UseGuards(varyGuard('Origin, Accept-Encoding')) @Cached({ ignoreHeaders: ['Origin'] }) cors() {
+  @Get('cors') @UseGuards(varyGuard('Origin, Accept-Encoding')) @Declared({ ignoreHeaders: ['Origin'] }) cors() {
     return [];
   }
-  @Get('split') @Cached() split() {
+  @Get('split') @Declared() split() {
     return [];
   }
-  @Get('declared') @Cached({ vary: ['x-job'] }) declared() {
+  @Get('declared') @Declared({ vary: ['x-job'] }) declared() {
     return [];
   }
-  @Get('cold/:id') @Cached() cold(@Param('id') id: string) {
+  @Get('cold/:id') @Declared() cold(@Param('id') id: string) {
     return [id];
   }
-  @Get('file') @Cached() file() {
+  @Get('file') @Declared() file() {
     return new StreamableFile(Buffer.from('["tux"]'));
   }
-  @Get('cookie') @Cached() cookie() {
+  @Get('cookie') @Declared() cookie() {
     return [];
   }
 }
 
 @Controller('outer')
 class OuterController {
-  @Get('agent') @UseInterceptors(varyAfterwards('User-Agent'), CacheInterceptor) @Cached() agent(@Req() r: Request) {
+  @Get('agent') @UseInterceptors(varyAfterwards('User-Agent'), CacheInterceptor) @Declared() agent(@Req() r: Request) {
     return agentOf(r);
   }
-  @Get('star') @UseInterceptors(varyAfterwards('*'), CacheInterceptor) @Cached() star(@Req() request: Request) {
+  @Get('star') @UseInterceptors(varyAfterwards('*'), CacheInterceptor) @Declared() star(@Req() request: Request) {
     return agentOf(request);
   }
 }
@@ -191,7 +190,6 @@ describe.each([
   it.each([
     ['own/path', 'x-tenant'],
     ['own/key/tux', 'x-tenant'],
-    ['own/early', 'x-tenant'],
     ['own/decorator', 'user-agent'],
     ['own/language', 'accept-language'],
   ])('caches %s separately for each value of %s from the first request on', async (path, header) => {
@@ -248,26 +246,6 @@ describe.each([
     cache.invalidate('keyed/fox');
 
     expect(await served('own/key/fox', 'x-tenant', 'ab')).toBe('ab');
-  });
-
-  it('gives the raw fast path the same key', async () => {
-    const serveHit = createRawFastPath(app.get(CoherentCache), {
-      prefix: '/own/key/',
-      key: (name) => `keyed/${name}`,
-      before: app,
-    });
-    const bodyFor = (tenant: string): unknown => {
-      let body: unknown;
-      const request = { method: 'GET', url: '/own/key/owl', headers: { host: new URL(url).host, 'x-tenant': tenant } };
-      const response = { writeHead() {}, end: (sent: unknown) => (body = sent) };
-      serveHit(request as unknown as IncomingMessage, response as unknown as ServerResponse);
-      return body;
-    };
-
-    await get('own/key/owl');
-    await get('own/key/owl', { 'x-tenant': 'a' });
-
-    expect([bodyFor('a'), bodyFor('b')]).toEqual(['["a"]', undefined]);
   });
 
   it('logs once which header or cookie causes most misses of a route, without its value', async () => {

@@ -57,6 +57,7 @@ class Toy {
   @Exclude() cost = 7;
 }
 
+const inputs = () => [];
 const runs = new Map<string, number>();
 
 /** Typical handlers of an application. Each one counts its calls in `runs`. */
@@ -136,21 +137,17 @@ class CacheableController {
   @Get('redirect') @Redirect('/elsewhere', 307) @Cached() redirect() {
     return { url: '/kept/object' };
   }
-  @Get('own-headers') @Cached() ownHeaders(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('own-headers') @Cached({ inputs, storeHeaders: ['X-Total-Count', 'Link', 'X-Given'] }) ownHeaders(@Res({ passthrough: true }) response: AnyResponse) {
     response.header('X-Total-Count', '5');
     response.header('Link', '</kept?page=2>; rel="next"');
-    response.removeHeader('X-Given');
+    response.header('X-Given', 'by the method');
     return [1, 2];
   }
-  @Get('own-type') @Cached() ownType(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('own-type') @Cached({ inputs, storeHeaders: ['Content-Type'] }) ownType(@Res({ passthrough: true }) response: AnyResponse) {
     response.header('Content-Type', 'image/svg+xml');
     return '<svg/>';
   }
-  @Get('own-status') @Cached() ownStatus(@Res({ passthrough: true }) response: AnyResponse) {
-    response.status(203);
-    return { a: 1 };
-  }
-  @Get('own-etag') @Cached() ownEtag(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('own-etag') @Cached({ inputs, storeHeaders: ['ETag'] }) ownEtag(@Res({ passthrough: true }) response: AnyResponse) {
     response.header('ETag', '"mine"');
     return { a: 1 };
   }
@@ -177,7 +174,7 @@ class UnshareableController {
     return { run: runs.get(name) };
   }
 
-  @Get('cookie') @Cached() cookie(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('cookie') @Cached({ inputs }) cookie(@Res({ passthrough: true }) response: AnyResponse) {
     const body = this.count('cookie');
     response.header('Set-Cookie', `visit=${body.run}`);
     return body;
@@ -185,15 +182,19 @@ class UnshareableController {
   @Get('no-store') @Header('Cache-Control', 'no-store') @Cached() noStore() {
     return this.count('no-store');
   }
-  @Get('private') @Cached() private(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('private') @Cached({ inputs }) private(@Res({ passthrough: true }) response: AnyResponse) {
     response.header('Cache-Control', 'private, max-age=60');
     return this.count('private');
   }
-  @Get('varying') @Cached() varying(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('varying') @Cached({ inputs }) varying(@Res({ passthrough: true }) response: AnyResponse) {
     response.header('Vary', '*');
     return this.count('varying');
   }
-  @Get('unavailable') @Cached() unavailable(@Res({ passthrough: true }) response: AnyResponse) {
+  @Get('own-status') @Cached({ inputs }) ownStatus(@Res({ passthrough: true }) response: AnyResponse) {
+    response.status(203);
+    return this.count('own-status');
+  }
+  @Get('unavailable') @Cached({ inputs }) unavailable(@Res({ passthrough: true }) response: AnyResponse) {
     response.status(503);
     return this.count('unavailable');
   }

@@ -98,20 +98,20 @@ class Routes {
     private readonly cache: CoherentCache,
   ) {}
 
-  @Get('guard') @UseGuards(readingGuard) @Cached() guard(@Req() request: Request) {
+  @Get('guard') @UseGuards(readingGuard) @Cached({ inputs: () => [] }) guard(@Req() request: Request) {
     return request.row;
   }
-  @Get('middleware') @Cached() middleware(@Req() request: Request) {
+  @Get('middleware') @Cached({ inputs: () => [] }) middleware(@Req() request: Request) {
     return (request.raw ?? request).row;
   }
-  @Get('grouped') @UseGuards(readingGuard) @Cached() grouped(@Req() request: Request) {
+  @Get('grouped') @UseGuards(readingGuard) @Cached({ inputs: () => [] }) grouped(@Req() request: Request) {
     this.cache.dependsOn('prices');
     return request.row;
   }
-  @Get('tenant') @Cached() tenant(@Req() { headers }: Request) {
+  @Get('tenant') @Cached({ inputs: () => [] }) tenant(@Req() { headers }: Request) {
     return { host: headers['x-forwarded-host'] ?? headers.host, price };
   }
-  @Get('mine') @UseGuards(keyGuard) @Cached() mine(@Req() { user }: Request) {
+  @Get('mine') @UseGuards(keyGuard) @Cached({ inputs: () => [] }) mine(@Req() { user }: Request) {
     return { user };
   }
   @Get('versioned/:name') @Cached() async versioned(@Param('name') name: string) {
@@ -145,7 +145,6 @@ async function get(path: string, headers: Record<string, string> = {}) {
     body,
     status,
     isHit: status.includes('; hit'),
-    etag: String(response.headers.etag),
   };
 }
 
@@ -277,17 +276,6 @@ describe.each([
       expect(logged.filter((line) => line.includes('Entity has the accessor price'))).toHaveLength(isHit ? 0 : 1);
     },
   );
-
-  it.each([
-    ['/gone', 410],
-    ['/moved', 301],
-  ])('never responds with 304 for %s, whose status is not 2xx', async (path, code) => {
-    await start();
-    const { etag } = await get(path);
-
-    expect(await get(path, { 'if-none-match': etag })).toMatchObject({ code, isHit: true });
-    expect((await get(path, { 'if-none-match': '*' })).code).toBe(code);
-  });
 
   it('detects, with the verify option, a write that was made without an invalidation', async () => {
     const found: unknown[] = [];

@@ -71,9 +71,8 @@ describe('a cache of data that the application itself owns and writes', () => {
 
     const changed = await cache.mutate('toys/tux', async () => (toys.tux.price = 11));
 
-    const after = await get('/toys/tux', { 'if-none-match': String(first.headers['etag']) });
+    const after = await get('/toys/tux');
     expect([changed, after.status, JSON.parse(after.body).price]).toEqual([11, 200, 11]);
-    expect((await get('/toys/tux', { 'if-none-match': String(after.headers['etag']) })).status).toBe(304);
   });
 
   it.each<{ what: string; key: CacheKey; ended: string[] }>([

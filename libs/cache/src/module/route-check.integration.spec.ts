@@ -42,7 +42,7 @@ class ToysController {
 
   @Get('passed')
   @Header('X-Toys', '1')
-  @Cached()
+  @Cached({ inputs: () => [], storeHeaders: ['x-toys'] })
   passed(@Res({ passthrough: true }) response: { header(name: string, value: string): void }) {
     response.header('x-toys', '2');
     return {};

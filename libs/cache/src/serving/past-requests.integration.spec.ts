@@ -6,7 +6,6 @@ import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { startFastify } from '../../test/fastify-application.js';
 import { cacheKeyLengthMax, type CacheKey } from '../core/cache-key.js';
-import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
 import { CoherentCacheTestingModule, createTestingCache } from '../testing/coherent-cache-testing.module.js';
@@ -189,12 +188,6 @@ class ToysController {
   mine() {
     return versioned({ data: 'mine' }, version);
   }
-
-  @Get('fast/:name')
-  @Cached({ key: ({ name }) => `fast/${name}`, fastPath: true })
-  fast() {
-    return versioned({ data: 'fast' }, version);
-  }
 }
 
 describe('the request history in CoherentCache.explain(), for HTTP requests', () => {
@@ -212,29 +205,12 @@ describe('the request history in CoherentCache.explain(), for HTTP requests', ()
   const counts = (key: CacheKey) =>
     Object.fromEntries(historyOf(cache, key).map(([, reason, count]) => [reason, count]));
 
-  it.each<{ where: string; path: `${string}/tux` }>([
-    { where: 'after the guards', path: 'products/tux' },
-    { where: 'before the Nest pipeline', path: 'fast/tux' },
-  ])('records hits that the HTTP fast path serves $where', async ({ path }) => {
-    await send(`/${path}`);
-    await send(`/${path}`);
-    await send(`/${path}`, { authorization: 'Bearer x' });
-
-    expect(counts(path)).toEqual({ 'not-held': 1, fresh: 1, authorization: 1 });
-  });
-
-  it('records hits that the raw HTTP fast path serves before the framework runs', async () => {
+  it('records misses, hits and bypasses', async () => {
     await send('/products/tux');
-    const serveRaw = createRawFastPath(cache, {
-      prefix: '/products/',
-      key: (name) => `products/${name}`,
-      before: 'unchecked',
-    });
-    const response = { writeHead: () => response, end: () => response };
+    await send('/products/tux');
+    await send('/products/tux', { authorization: 'Bearer x' });
 
-    serveRaw({ method: 'GET', url: '/products/tux', headers: { host: 'localhost:80' } } as never, response as never);
-
-    expect(counts('products/tux')).toEqual({ 'not-held': 1, fresh: 1 });
+    expect(counts('products/tux')).toEqual({ 'not-held': 1, fresh: 1, authorization: 1 });
   });
 
   it('records a POST request as a bypass because of its method', async () => {

@@ -235,7 +235,7 @@ it('does not copy a class that resembles ObjectId but keeps its ID private', () 
   expect(() => firstCopyOf({ id })).toThrow(UncopyableError);
 });
 
-it('stores an ObjectId in its smaller JSON form if only the serializer sees it', () => {
+it('copies an ObjectId, whose WeakMap only memoizes its text', () => {
   const texts = new WeakMap<object, string>();
   class ObjectId {
     readonly bytes = Buffer.of(10);
@@ -248,7 +248,6 @@ it('stores an ObjectId in its smaller JSON form if only the serializer sees it',
       return this.toHexString();
     }
   }
-  const stored = (mayBeJson: boolean) => new Payload([new ObjectId()], undefined, { mayBeJson }).value;
 
-  expect([stored(true), stored(false)]).toEqual([['0a'], [expect.any(ObjectId)]]);
+  expect(new Payload([new ObjectId()]).value).toEqual([expect.any(ObjectId)]);
 });

@@ -36,15 +36,12 @@ interface Walk extends Recipe {
    * because it may be bound to the original.
    */
   within?: string | undefined;
-  /** Always true inside a Mongoose document, because its copy would not track changes to its arrays for `save`. */
+  /** True inside a Mongoose document, because its copy would not track changes to its arrays for `save`. */
   rejectsObjectIds: boolean;
   bytes: number;
 }
 
 const recipes = new WeakMap<object, Recipe>();
-
-/** The copied arrays that have a class or further properties. */
-export const extendedArrays = new WeakSet<object>();
 
 /**
  * Returns a deep copy that shares no mutable state with the original, so that callers cannot modify a cached value.
@@ -59,12 +56,10 @@ export function copyOf<T>(value: T, { isOfCopy = false } = {}): T {
   return (recipe === undefined ? measuredCopyOf(value).copy : follow(recipe)) as T;
 }
 
-/** Works like `copyOf`, and also estimates the memory of the copy and its JSON together. */
+/** Works like `copyOf`, and also estimates the memory of the copy. */
 export function measuredCopyOf(
-  value: unknown,
-  { rejectsObjectIds = false } = {},
-): { readonly copy: unknown; readonly bytes: number } {
-  const walk: Walk = { objects: [], clones: [], links: [], fills: [], known: new Map(), rejectsObjectIds, bytes: 0 };
+value: unknown): { readonly copy: unknown; readonly bytes: number } {
+  const walk: Walk = { objects: [], clones: [], links: [], fills: [], known: new Map(), rejectsObjectIds: false, bytes: 0 };
   const { objects, clones, links, fills } = walk;
   if (copied(value, walk) === undefined) return { copy: value, bytes: walk.bytes };
   // `slice` releases the spare capacity of an array.
@@ -184,7 +179,6 @@ function copyArray(value: unknown[], prototype: object | null, walk: Walk): void
       ? add(value, clone.subclassedArray, walk)
       : add(value, names.length > 0 ? clone.elements : clone.array, walk, clone.elements(value));
   for (let index = 0; index < value.length; index++) link(at, index, walk);
-  if (isSubclass || names.length > 0) extendedArrays.add(walk.objects[at] as object);
   if (names.length > 0) addProperties(at, value, names, walk);
 }
 
