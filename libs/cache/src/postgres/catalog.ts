@@ -6,7 +6,6 @@ export interface CachingBlocker {
   readonly reason:
     | 'function'
     | 'clock'
-    | 'cache_manager'
     | 'mismatch'
     | 'unanalysed'
     | 'unwatched'

@@ -78,8 +78,8 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: F
     const readsNoTable = found.tables.size === 0 && found.blockers.length > 0 && found.blockers.every(needsTtl);
     isTracked ||= !readsNoTable && (isOfLoad || (origin === 'own' && !load.hasWaited));
     if (origin === 'own') for (const table of found.tables) ownTables.add(table);
-    // Reading the clock or CACHE_MANAGER prevents caching only if the load itself does it and has no `ttlMs`. A guard may
-    // read them, for example to check a session's expiry, because guards run on hits too.
+    // Reading the clock prevents caching only if the load itself does it and has no `ttlMs`. A guard may read it,
+    // for example to check a session's expiry, because guards run on hits too.
     const isInput = isOfLoad || (origin === 'own' && read.startedAt > (load.inputsSince ?? Infinity));
     const relevant = isInput && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !needsTtl(blocker));
     add({ tables: found.tables, blockers: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
@@ -190,7 +190,7 @@ function isOpaque({ reason }: CachingBlocker): boolean {
 
 /** Whether the input changes without a write to a table. */
 function needsTtl({ reason }: CachingBlocker): boolean {
-  return reason === 'clock' || reason === 'cache_manager';
+  return reason === 'clock';
 }
 
 function lacksTrigger({ reason }: CachingBlocker): boolean {

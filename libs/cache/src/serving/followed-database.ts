@@ -62,8 +62,6 @@ export interface FollowedDatabase {
    * `tick` is the logical time at which the entry was known to be valid.
    */
   readEntry(entry: Entry<unknown>, tick: number): void;
-  /** Records that the calling code uses a value from `set`, whose tables are unknown. */
-  readUnfollowed(): void;
   /** Whether the entry depends on database tables, so that it may be served only after `barrier` returns true. */
   follows(entry: Entry<unknown>): boolean;
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation;
