@@ -51,6 +51,8 @@ export class ChangeFeed {
   polls = 0;
   /** The reason why the last poll failed, or undefined if it succeeded. */
   failure: string | undefined;
+  /** When the PostgreSQL server started (`pg_postmaster_start_time()`, as Unix time). Unknown after a failed poll. */
+  serverStartedAt: string | undefined;
   private readonly logger = new Logger('CoherentCache');
   private previous: (Poll & { readonly losses: number }) | undefined;
   private fingerprint: string | undefined;
@@ -65,11 +67,6 @@ export class ChangeFeed {
     private readonly listener: ChangeListener,
     private readonly now: () => number,
   ) {}
-
-  /** When the PostgreSQL server started (`pg_postmaster_start_time()`, as Unix time). Unknown after a failed poll. */
-  get serverStartedAt(): string | undefined {
-    return this.previous?.log.split(' ')[0];
-  }
 
   /** Whether a schema change was detected within the last `checkEveryMs`. */
   get isSchemaChanging(): boolean {
@@ -91,6 +88,7 @@ export class ChangeFeed {
     } catch (error) {
       this.failure = messageOf(error);
       this.previous = undefined;
+      this.serverStartedAt = undefined;
       this.fingerprint = undefined;
       this.expireCheck();
       return false;
@@ -134,6 +132,7 @@ export class ChangeFeed {
     const [found, recoveredAt] = await connection.run<[Poll, string | null]>(sql, pollTimeoutMs);
     const poll = { ...found, log: `${found.log} ${recoveredAt}` };
     this.previous = { ...poll, losses: connection.losses };
+    this.serverStartedAt = poll.log.split(' ')[0];
     this.polls += 1;
     // A new change log may mean that the database was restored and its tables have new OIDs, so look them up again.
     if (previous !== undefined && previous.log !== poll.log) this.expireCheck();
