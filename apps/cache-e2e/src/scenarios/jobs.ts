@@ -59,6 +59,8 @@ export const jobScenarios: readonly Scenario[] = [
       const contexts: AsyncResource[] = [];
       const capture = (): number => contexts.push(new AsyncResource('job'));
       const row = await outdatedPrice(bed);
+      // The cache learns of the write before the request arrives, so the write does not make it discard the job's load.
+      await cache.wrap('polls/0', () => 0, selfContained);
       await inRequest(() => (capture(), cache.wrap('polls/1', capture)));
 
       for (const context of contexts) await context.runInAsyncScope(() => cache.wrap('toys/1', () => row));
