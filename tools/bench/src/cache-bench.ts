@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { LocalStore } from '@toystore/lab';
 import { pidOf, withStore } from './bench-store.js';
-import { cacheContestants, contestantTitles } from './cache-contestants.js';
+import { bodyOf, cacheContestants, titleOf } from './cache-contestants.js';
 import { type DeleteTarget, measureDeletes, warmUpCount } from './cache-deletes.js';
 import { startNginxCache } from './cache-nginx.js';
 import { type CacheGeneration, reportCache, titles } from './cache-report.js';
@@ -19,6 +19,7 @@ interface Contestant {
   readonly name: string;
   readonly url: string;
   readonly pid: number;
+  readonly body: string;
   readonly rounds: LoadFigures[];
 }
 
@@ -30,9 +31,9 @@ interface Extent {
 }
 
 /**
- * Measures serving one cached product with a bare Fastify route, the cache's three serving modes, an uncached Nest
- * handler, Nest's own interceptor and, if it is installed, nginx. Each server is a separate process and sends the same
- * bytes, in interleaved rounds. The latency of a DELETE is measured afterwards.
+ * Measures a hit of one product and of 100, on Express and Fastify, beside Nest's own interceptor. A bare Fastify route,
+ * the store's frontend and, if it is installed, nginx serve one product for comparison. Each server is a separate
+ * process, and they are measured in interleaved rounds. The latency of a DELETE is measured afterwards.
  *
  * Everything is repeated with several generations of processes, because the result of JIT compilation varies between
  * processes and then persists.
@@ -64,8 +65,8 @@ async function measureGeneration(
   const body = await (await fetch(`${store.url}${path}`)).text();
   const started: ServerProcess[] = [];
   const contestants: Contestant[] = [];
-  const enter = (name: string, { url, pid }: { readonly url: string; readonly pid: number }): void => {
-    contestants.push({ name, url: `${url}${path}`, pid, rounds: [] });
+  const enter = (name: string, { url, pid }: { readonly url: string; readonly pid: number }, rows = 1): void => {
+    contestants.push({ name, url: `${url}${path}`, pid, body: bodyOf(body, rows), rounds: [] });
   };
   const start = async (script: string, env: Record<string, string>): Promise<ServerProcess> => {
     const server = await startBenchServer(script, env);
@@ -76,14 +77,16 @@ async function measureGeneration(
     const bare = await start('bare-fastify.js', { BODY: body });
     enter(titles.bare, bare);
     enter(titles.store, { url: store.url, pid: await pidOf(store, 'frontend') });
-    for (const contestant of steps('starting server', cacheContestants))
-      enter(contestantTitles[contestant], await start('cache-server.js', { BODY: body, CONTESTANT: contestant }));
+    for (const contestant of steps('starting server', cacheContestants)) {
+      const env = { BODY: bodyOf(body, contestant.rows), CONTESTANT: titleOf(contestant) };
+      enter(titleOf(contestant), await start('cache-server.js', env), contestant.rows);
+    }
     const nginx = await startNginxCache(bare.url, path);
     if (nginx !== undefined) {
       started.push(nginx);
       enter(titles.nginx, nginx);
     }
-    for (const { name, url } of contestants) await requireSameBody(name, url, body);
+    for (const contestant of contestants) await requireBody(contestant);
     await runRounds(contestants, { rounds, seconds });
     const receiver = 'cache';
     const env = { CLUSTER_SECRET: secret, RECEIVER: receiver, ENTRIES: String(warmUpCount + deleteRounds * deletes) };
@@ -120,7 +123,7 @@ function frontendOf(store: LocalStore): DeleteTarget {
   };
 }
 
-async function requireSameBody(name: string, url: string, body: string): Promise<void> {
+async function requireBody({ name, url, body }: Contestant): Promise<void> {
   for (let time = 0; time < 2; time += 1) {
     const text = await (await fetch(url)).text();
     if (text !== body) throw new Error(`${name} returned ${text} instead of ${body}.`);

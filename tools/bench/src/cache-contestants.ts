@@ -1,15 +1,25 @@
-/** The modes in which `cache-server.js` can serve a product. */
-export const contestantTitles = {
-  raw: 'raw fast path, all headers',
-  hook: '@Cached({ fastPath: true }), all headers',
-  interceptor: 'the default, behind a guard, all headers',
-  pipeline: 'CacheInterceptor among other interceptors',
-  plain: 'Nest handler behind a guard, without a cache',
-  plainWithHeaders: 'the same handler, sending the same headers',
-  floor: 'an interceptor behind a guard that only returns the text',
-  stock: "Nest's CacheInterceptor behind a guard, LRU store",
-} as const;
+export const platforms = ['Express', 'Fastify'] as const;
+export const rowCounts = [1, 100] as const;
 
-export type CacheContestant = keyof typeof contestantTitles;
+/** A configuration of `cache-server.js`. */
+export interface CacheContestant {
+  readonly platform: (typeof platforms)[number];
+  readonly rows: (typeof rowCounts)[number];
+  readonly cache: '@Cached()' | "Nest's CacheInterceptor";
+}
 
-export const cacheContestants = Object.keys(contestantTitles) as readonly CacheContestant[];
+export const cacheContestants: readonly CacheContestant[] = platforms.flatMap((platform) =>
+  rowCounts.flatMap((rows): CacheContestant[] => [
+    { platform, rows, cache: '@Cached()' },
+    { platform, rows, cache: "Nest's CacheInterceptor" },
+  ]),
+);
+
+export function titleOf({ platform, rows, cache }: CacheContestant): string {
+  return `${platform}, ${rows === 1 ? 'one row' : `${rows} rows`}, ${cache}`;
+}
+
+/** Returns the JSON of a result with this number of rows. */
+export function bodyOf(row: string, rows: number): string {
+  return rows === 1 ? row : `[${Array<string>(rows).fill(row).join(',')}]`;
+}

@@ -1,8 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { contestantTitles } from './cache-contestants.js';
+import { titleOf } from './cache-contestants.js';
 import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 
 const extent = { rounds: 2, seconds: 0.5, connections: 16 };
+const cached = titleOf({ platform: 'Express', rows: 1, cache: '@Cached()' });
+const stock = titleOf({ platform: 'Express', rows: 1, cache: "Nest's CacheInterceptor" });
 
 /** Builds a benchmark result. `micros` has each compared server's CPU time per request in two measurements, in µs. */
 function generation(micros: Readonly<Record<string, readonly [number, number]>>, deleteMs = 0.2): CacheGeneration {
@@ -20,22 +22,22 @@ const goalsOf = (...generations: CacheGeneration[]) => reportCache(generations, 
 
 describe('the report of the cache benchmark', () => {
   it('compares only measurements from the same round, and reports the range of those ratios across benchmark runs', () => {
-    const [rawGoal] = goalsOf(
-      generation({ [titles.bare]: [50, 500], [contestantTitles.raw]: [50, 500] }),
-      generation({ [titles.bare]: [60, 60], [contestantTitles.raw]: [50, 50] }),
-      generation({ [titles.bare]: [45, 90], [contestantTitles.raw]: [50, 100] }),
+    const [hitGoal] = goalsOf(
+      generation({ [stock]: [50, 500], [cached]: [50, 500] }),
+      generation({ [stock]: [60, 60], [cached]: [50, 50] }),
+      generation({ [stock]: [45, 90], [cached]: [50, 100] }),
     );
 
-    expect(rawGoal).toMatchObject({ measured: '1 (0.9 to 1.2 by generation)', met: true });
+    expect(hitGoal).toMatchObject({ measured: '1 (0.9 to 1.2 by generation)', met: true });
   });
 
   it('marks a performance goal as missed if the median round misses it', () => {
-    const [rawGoal] = goalsOf(
-      generation({ [titles.bare]: [50, 50], [contestantTitles.raw]: [60, 60] }),
-      generation({ [titles.bare]: [50, 50], [contestantTitles.raw]: [40, 60] }),
+    const [hitGoal] = goalsOf(
+      generation({ [stock]: [50, 50], [cached]: [60, 60] }),
+      generation({ [stock]: [50, 50], [cached]: [40, 60] }),
     );
 
-    expect(rawGoal).toMatchObject({ met: false });
+    expect(hitGoal).toMatchObject({ met: false });
   });
 
   it('computes invalidation (DELETE) latency over all benchmark runs, and reports warm-up calls separately', () => {
@@ -47,6 +49,6 @@ describe('the report of the cache benchmark', () => {
   });
 
   it('marks a performance goal as missed if it was not measured', () => {
-    expect(goalsOf(generation({})).map(({ met }) => met)).toEqual([false, false, false, true]);
+    expect(goalsOf(generation({})).map(({ met }) => met)).toEqual([false, false, false, false, true]);
   });
 });

@@ -1,8 +1,8 @@
-import { contestantTitles } from './cache-contestants.js';
+import { platforms, rowCounts, titleOf } from './cache-contestants.js';
 import { coldCount, type DeleteSamples } from './cache-deletes.js';
 import { median, quantile, round } from './figures.js';
 import type { LoadFigures } from './http-load.js';
-import type { Measurement } from './measurement.js';
+import type { Goal, Measurement } from './measurement.js';
 
 /** The display names of the baseline servers, the store's frontend and the targets of the DELETE benchmark. */
 export const titles = {
@@ -14,6 +14,9 @@ export const titles = {
   rawDelete: 'a cache alone, in front of the framework',
   storeDelete: "the store's frontend, alongside its five other processes",
 } as const;
+
+/** The goal for a hit of this many rows, as a multiple of the throughput of Nest's own interceptor. */
+const hitGoals = { 1: 1, 100: 2 } as const;
 
 export interface ContestantRounds {
   readonly name: string;
@@ -51,20 +54,25 @@ export function reportCache(
   };
   const deletes = poolDeletes(generations);
   const ownDeletes = deletes.filter(({ name }) => name === titles.rawDelete || name === titles.storeDelete);
-  const fastPath = ratio(contestantTitles.raw, titles.bare);
-  const inStore = ratio(titles.store, contestantTitles.interceptor);
-  const interceptor = ratio(contestantTitles.interceptor, contestantTitles.plain);
+  const hits = platforms.flatMap((platform) =>
+    rowCounts.map((rows): Goal => {
+      const name = titleOf({ platform, rows, cache: '@Cached()' });
+      const { value, text } = ratio(name, titleOf({ platform, rows, cache: "Nest's CacheInterceptor" }));
+      const goal = `${name}: at least ${hitGoals[rows]} × the requests per CPU second of Nest's CacheInterceptor`;
+      return { goal, measured: text, met: value >= hitGoals[rows] };
+    }),
+  );
   return {
     title: 'A cached product, and its invalidation',
     conditions:
       `${generations.length} generations of processes, ${rounds} interleaved rounds of ${seconds} s each after a warm-up, ${connections} kept-alive connections, load on the same machine; medians` +
       (names.includes(titles.nginx) ? '' : '. nginx is not installed, so it was not measured'),
-    columns: ['served by', 'requests/s', 'CPU µs/request', 'p99 ms', 'CPU: bare Fastify = 1'],
+    columns: ['served by', 'requests/s', 'requests/CPU second', 'p99 ms', 'CPU: bare Fastify = 1'],
     rows: [
       ...names.map((name) => [
         name,
         Math.round(median(roundsOf(name).map(({ requestsPerSecond }) => requestsPerSecond))),
-        round(median(roundsOf(name).map(({ cpuMicrosPerRequest }) => cpuMicrosPerRequest))),
+        Math.round(median(roundsOf(name).map(({ cpuMicrosPerRequest }) => 1e6 / cpuMicrosPerRequest))),
         round(median(roundsOf(name).map(({ p99Ms }) => p99Ms)), 2),
         ratio(name, titles.bare).value,
       ]),
@@ -77,25 +85,7 @@ export function reportCache(
       ]),
     ],
     goals: [
-      {
-        goal: 'the raw fast path at 0.95 of bare Fastify or better',
-        measured: fastPath.text,
-        met: fastPath.value >= 0.95,
-      },
-      {
-        goal: "the store's frontend at 0.9 of a default @Cached() route or better",
-        measured: inStore.text,
-        met: inStore.value >= 0.9,
-      },
-      {
-        goal: 'our interceptor no slower than the handler without a cache',
-        measured: [
-          interceptor.text,
-          `${ratio(contestantTitles.interceptor, contestantTitles.plainWithHeaders).value} of it with the same headers`,
-          `among other interceptors ${ratio(contestantTitles.pipeline, contestantTitles.plain).value}, where one that does nothing reaches ${ratio(contestantTitles.floor, contestantTitles.plain).value}`,
-        ].join('; '),
-        met: interceptor.value >= 1,
-      },
+      ...hits,
       {
         goal: 'a signed DELETE acknowledged within 1 ms at p99, in front of the framework and in the store',
         measured: deletes.map(describeDeletes).join('; '),
