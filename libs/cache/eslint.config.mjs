@@ -6,8 +6,7 @@ export default [
   layers(import.meta.dirname, [
     ['testing'], // fakes and the simulator
     ['module', 'cache-manager', 'publishing', 'leader', 'postgres'], // what an application imports: to cache, or as the owner of the data
-    ['fast-path'], // hits from ready bytes, in front of Nest
-    ['interceptor', 'invalidation', 'lease', 'metrics'], // all other requests; the owner's DELETEs; heartbeats
+    ['interceptor', 'invalidation', 'lease', 'metrics'], // cached routes; the owner's DELETEs; heartbeats
     ['instances'], // leases and changes among equal instances
     ['modes'], // the four ways to learn of writes
     ['serving'], // `CoherentCache`: runs loads and holds what they bring
@@ -15,7 +14,7 @@ export default [
     ['serving/cache-options'],
     ['serving/followed-database', 'serving/other-instances'], // what `postgres` and `instances` give their modes
     ['serving/cache-store'], // what a mode is built on
-    ['serving/callers', 'serving/cache-advice', 'serving/invalidation-tally', 'serving/inspected-application'],
+    ['serving/cache-advice', 'serving/invalidation-tally'],
     ['serving/cache-mode'], // what a mode provides
     ['serving/read-request', 'serving/difference', 'serving/cache-report', 'serving/cache-settings'],
     ['serving/look-up-terms', 'serving/past-requests', 'serving/group-keys', 'serving/response', 'serving/miss-causes'],
@@ -28,7 +27,7 @@ export default [
   ]),
   {
     // Architecture invariant: the code that serves requests never asks which mode the cache has.
-    files: ['src/{serving,interceptor,fast-path}/**/*.ts'],
+    files: ['src/{serving,interceptor}/**/*.ts'],
     ignores: ['src/serving/parse-cache-options.ts', '**/*.spec.ts'],
     rules: {
       'no-restricted-properties': [

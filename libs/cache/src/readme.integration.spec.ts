@@ -204,18 +204,16 @@ describe('the features that the cache manual describes', () => {
     expect(cache.stats().keys).toEqual([]);
   });
 
-  it('the stale-response example serves an expired entry while it is reloaded, or when the load fails', async () => {
+  it('the stale-response example reloads an expired entry, and serves it when the load fails', async () => {
     await get('/descriptions/tux');
     catalog.price = 11;
     catalog.sequence = 2;
     await scheduler.advance(20_000);
 
     expect(await get('/descriptions/tux')).toMatchObject({
-      body: { data: { price: 10 } },
-      status: 'shop; hit; ttl=-10',
+      body: { data: { price: 11 } },
+      status: 'shop; fwd=stale; stored',
     });
-    await settled();
-    expect((await get('/descriptions/tux')).body.data.price).toBe(11);
     catalog.isAway = true;
     await scheduler.advance(60_000);
     expect(await get('/descriptions/tux')).toMatchObject({

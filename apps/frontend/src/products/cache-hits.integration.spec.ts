@@ -9,12 +9,12 @@ import { PipelineProbe } from '@toystore/cluster/testing';
 import { createJsonLogger, type LogLevel } from '@toystore/service';
 import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { AppModule } from '../app.module.js';
-import { watchFastPath } from '../testing/fast-path-watch.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
 let application: NestFastifyApplication;
 let lines: string[];
-let fastHits: number;
+let hits: () => number;
+let etag: string;
 
 afterEach(() => application.close());
 
@@ -24,7 +24,6 @@ async function start({
   builder,
 }: Parameters<typeof publicApp>[0] & { level?: LogLevel } = {}) {
   lines = [];
-  fastHits = 0;
   const sink = { write: (line: string) => lines.push(line), flush: () => undefined };
   application = await publicApp({
     catalog: new MemoryCatalog()
@@ -32,23 +31,14 @@ async function start({
       .set('tux', { priceCents: 2599, quantity: 100 }),
     logger: createJsonLogger({ level, worker: 'frontend-1', sink }),
     builder,
-    configure: (created) => {
-      watchFastPath(created, () => (fastHits += 1));
-      configure?.(created);
-    },
+    configure,
   });
   const cache = application.get<CoherentCache>(PRODUCT_CACHE);
   holdLease(cache);
-  for (const [name, price, quantity] of [
-    ['tux', 25.99, 100],
-    ['ball/bat', 1, 1],
-  ] as const)
-    await cache.fetch(`products/${name}`, async () => ({
-      value: { data: { name, price, quantity } },
-      epoch: 1,
-      sequence: 2,
-    }));
   await application.listen(0, '127.0.0.1');
+  for (const name of ['ball%2Fbat', 'tux']) etag = String((await request(`/products/${name}`)).message.headers.etag);
+  lines.length = 0;
+  hits = () => cache.stats().hits;
 }
 
 async function request(path: string, headers: Record<string, string> = {}) {
@@ -61,16 +51,15 @@ async function request(path: string, headers: Record<string, string> = {}) {
   return { message, body };
 }
 
-describe("the cache's fast path on the product route", () => {
+describe('the product route', () => {
   it('serves a cached toy, and writes a line to the request log', async () => {
     await start();
-    lines.length = 0;
 
     const { message, body } = await request('/products/%74ux?a=1', { 'session-id': 's1' });
 
-    expect([message.statusCode, fastHits]).toEqual([200, 1]);
+    expect([message.statusCode, hits()]).toEqual([200, 1]);
     expect(message.headers).toMatchObject({
-      etag: '"1.2-ivIksPMcD6Sf"',
+      etag: expect.stringMatching(/^"1\.2-[\w-]{12}"$/),
       'content-type': 'application/json; charset=utf-8',
       'cache-control': 'no-cache',
     });
@@ -93,7 +82,7 @@ describe("the cache's fast path on the product route", () => {
 
     const { body } = await request('/products/ball%2Fbat');
 
-    expect([JSON.parse(body), fastHits]).toEqual([{ data: { name: 'ball/bat', price: 1, quantity: 1 } }, 1]);
+    expect([JSON.parse(body), hits()]).toEqual([{ data: { name: 'ball/bat', price: 1, quantity: 1 } }, 1]);
   });
 
   it('counts each hit once in the metrics', async () => {
@@ -105,15 +94,26 @@ describe("the cache's fast path on the product route", () => {
     expect((await request('/metrics')).body).toMatch(/^\w*cache_requests_total\{.*result="hit".*\} 2$/m);
   });
 
-  it('responds with 304 to a matching If-None-Match', async () => {
+  it.each<[string, (etag: string) => string, number]>([
+    ['its ETag', (tag) => tag, 304],
+    ['its ETag as a weak one', (tag) => `W/${tag}`, 304],
+    ['a list with its ETag', (tag) => `"1.1", ${tag}`, 304],
+    ['another version', (tag) => tag.replace('1.2', '1.20'), 200],
+  ])('responds from the cache to If-None-Match with %s', async (_, header, status) => {
     await start({ level: 'warn' });
 
-    const { message } = await request('/products/tux', { 'if-none-match': '"1.2-ivIksPMcD6Sf"' });
+    const { message, body } = await request('/products/tux', { 'if-none-match': header(etag) });
 
-    expect([message.statusCode, fastHits, lines]).toEqual([304, 1, []]);
+    expect([message.statusCode, message.headers.etag, body === '', hits(), lines]).toEqual([
+      status,
+      etag,
+      status === 304,
+      1,
+      [],
+    ]);
   });
 
-  it('leaves every request that is not for a cached toy to Nest', async () => {
+  it('has no hit for a request that is not for a cached toy', async () => {
     await start();
 
     for (const path of [
@@ -127,7 +127,7 @@ describe("the cache's fast path on the product route", () => {
     ])
       await request(path);
 
-    expect(fastHits).toBe(0);
+    expect(hits()).toBe(0);
   });
 });
 
@@ -160,7 +160,7 @@ describe('a request for a cached toy', () => {
     expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
   });
 
-  it('stays on the fast path behind a guard and a middleware, which both run once', async () => {
+  it('is a hit behind a guard and a middleware, which both run once', async () => {
     const probe = new PipelineProbe();
     const middleware = (_request: unknown, _response: unknown, next: () => void): void => {
       probe.seen.push('middleware');
@@ -170,7 +170,7 @@ describe('a request for a cached toy', () => {
 
     const { message } = await request('/products/tux');
 
-    expect([message.statusCode, fastHits]).toEqual([200, 1]);
+    expect([message.statusCode, hits()]).toEqual([200, 1]);
     expect(probe.seen).toEqual(['middleware', 'guard']);
   });
 

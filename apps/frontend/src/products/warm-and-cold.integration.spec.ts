@@ -5,20 +5,19 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
-import { watchFastPath } from '../testing/fast-path-watch.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
 const catalog = new MemoryCatalog()
   .set('tux', { priceCents: 2599, quantity: 100 })
   .set('ball/', { priceCents: 100, quantity: 1 });
-/** The frontend that has the toys cached, and serves them on the fast path. */
+/** The frontend that has the toys cached. */
 let warm: NestFastifyApplication;
-let warmHits = 0;
-/** The frontend without a cache lease, so every request goes through Nest to the catalog. */
+const warmHits = () => warm.get<CoherentCache>(PRODUCT_CACHE).stats().hits;
+/** The frontend without a cache lease, so every request goes to the catalog. */
 let cold: NestFastifyApplication;
 
 beforeAll(async () => {
-  warm = await publicApp({ catalog, configure: (application) => watchFastPath(application, () => (warmHits += 1)) });
+  warm = await publicApp({ catalog });
   holdLease(warm.get<CoherentCache>(PRODUCT_CACHE), { epoch: catalog.epoch });
   cold = await publicApp({ catalog });
   await warm.listen(0, '127.0.0.1');
@@ -86,7 +85,7 @@ describe('a product request to a frontend with a warm cache and to a frontend wi
       status: 400,
       isHit: false,
     },
-    { what: 'for HEAD', line: 'HEAD /products/tux HTTP/1.1', status: 200, isHit: false },
+    { what: 'for HEAD', line: 'HEAD /products/tux HTTP/1.1', status: 200, isHit: true },
     { what: 'over HTTP/1.0', line: 'GET /products/tux HTTP/1.0', headers: [], status: 200, isHit: true },
     { what: 'without Host', headers: [], status: 400, isHit: false },
     { what: 'with two Hosts', headers: [host, host], status: 400, isHit: false },
@@ -106,14 +105,14 @@ describe('a product request to a frontend with a warm cache and to a frontend wi
   ])(
     'gets the same status, headers and body $what',
     async ({ line = 'GET /products/tux HTTP/1.1', headers = [host], status, isHit }) => {
-      const hitsBefore = warmHits;
+      const hitsBefore = warmHits();
 
       const fromCache = await get(warm, line, headers);
       const fromCatalog = await get(cold, line, headers);
 
       expect(fromCache).toEqual(fromCatalog);
       expect(fromCache.status).toContain(` ${status} `);
-      expect(warmHits - hitsBefore).toBe(isHit ? 1 : 0);
+      expect(warmHits() - hitsBefore).toBe(isHit ? 1 : 0);
     },
   );
 });

@@ -99,7 +99,7 @@ export async function publicApp({
   env,
   configure,
 }: PublicAppOptions = {}): Promise<NestFastifyApplication> {
-  // As under `NestFactory.create`, the adapter exists before the providers. The cache needs it to mount its fast path.
+  // As under `NestFactory.create`, the adapter exists before the providers. The cache needs it to mount its hook.
   const adapter = new ServiceAdapter('public');
   const adapterHost = new HttpAdapterHost();
   adapterHost.httpAdapter = adapter;

@@ -63,7 +63,12 @@ class ProductsController {
   }
 
   @Get(':name/counted')
-  @Cached({ key: ({ name }) => `counted/${name}`, staleWhileRevalidateMs: 60_000, inputs: () => [], storeHeaders: ['x-total-count'] })
+  @Cached({
+    key: ({ name }) => `counted/${name}`,
+    staleWhileRevalidateMs: 60_000,
+    inputs: () => [],
+    storeHeaders: ['x-total-count'],
+  })
   counted(
     @Param('name') name: string,
     @Res({ passthrough: true }) reply: { header(name: string, value: string): void },
@@ -112,6 +117,7 @@ describe('CacheInterceptor on Fastify', () => {
         scheduler,
         epoch: 3,
         fillsInFlightMax: 1_024,
+        fillTimeoutMs: 5_000,
       }),
     ];
     app = await startFastify({ imports, controllers: [ProductsController] });
@@ -291,11 +297,10 @@ describe('CacheInterceptor on Fastify', () => {
     expect(joined?.headers['cache-status']).toBe('frontend; fwd=uri-miss; collapsed');
   });
 
-  it('does not share a response with Set-Cookie: each waiting request or service call runs its own load', async () => {
+  it('does not share a response with Set-Cookie: each waiting request runs its own load', async () => {
     owner.gate = createGate();
     const responses = [get('/products/tux/visited'), get('/products/tux/visited'), get('/products/tux/visited')];
     while (cache.stats().collapsed < 2) await new Promise((resolve) => setImmediate(resolve));
-    const inService = cache.fetch('visited/tux', async () => ({ value: 'its own', epoch: 3, sequence: 1 }));
     owner.gate.open();
 
     const cookies = (await Promise.all(responses)).map(({ headers }) => headers['set-cookie']);
@@ -305,9 +310,8 @@ describe('CacheInterceptor on Fastify', () => {
       'cache-control': 'private, no-cache',
       'cache-status': 'frontend; fwd=bypass; detail=set-cookie',
     });
-    expect(await inService).toBe('its own');
     expect(cache.stats()).toMatchObject({ keys: [], loadErrors: 0 });
-    expect(cache.explain('visited/tux').pastRequests).toMatchObject([{ reason: 'for-one', count: 5 }]);
+    expect(cache.explain('visited/tux').pastRequests).toMatchObject([{ reason: 'for-one', count: 4 }]);
   });
 
   it('reloads an expired response in the foreground, not in the background, if its handler sets headers', async () => {

@@ -2,7 +2,7 @@ import { Inject, Injectable, type CallHandler, type ExecutionContext, type NestI
 import { ApplicationConfig, HttpAdapterHost, ModulesContainer, Reflector } from '@nestjs/core';
 import type { Observable } from 'rxjs';
 
-import { cacheInterceptorMark, RouteSurvey } from '../module/route-survey.js';
+import { cacheInterceptorMark, RouteSurvey } from './route-survey.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
 import { currentCall, RouteCall } from './route-call.js';

@@ -1,6 +1,6 @@
 import { inspectProvider } from '../integrations/inspect-provider.js';
 import { isExemptFromNestCache, isNestCache, nestDecorators } from '../integrations/nestjs-cache-manager.js';
-import { isCache, type ControllerMethod } from './route-survey.js';
+import { isCache, type ControllerMethod } from '../interceptor/route-survey.js';
 
 /** Returns a warning if a route's caching decorators do not match its interceptors. */
 export function bindingAdvice(

@@ -262,20 +262,23 @@ describe.each([
     expect((await get('/list/33')).body).toBe('{"price":12}');
   });
 
-  it.each([
-    ['caches its JSON if there is no other interceptor, except on NodeAdapter', [], platform !== 'NodeAdapter'],
-    ['does not cache it if another interceptor needs the object', [serializer], false],
-  ])(
-    'can store an ORM entity with getters only as JSON, not as a copy of the object, so it %s',
-    async (__, others, isHit) => {
-      const outer = others.map(() => ({ intercept: (___: unknown, next: CallHandler) => next.handle() }));
-      await start({}, () => app.useGlobalInterceptors(...outer));
-      await get('/entity');
+  it('does not cache an ORM entity with getters, and says why', async () => {
+    await start();
+    await get('/entity');
 
-      expect(await get('/entity')).toMatchObject({ body: '{"price":10}', isHit });
-      expect(logged.filter((line) => line.includes('Entity has the accessor price'))).toHaveLength(isHit ? 0 : 1);
-    },
-  );
+    expect(await get('/entity')).toMatchObject({ body: '{"price":10}', isHit: false });
+    expect(logged.filter((line) => line.includes('Entity has the accessor price'))).toHaveLength(1);
+  });
+
+  it.each([
+    ['/gone', 410],
+    ['/moved', 301],
+  ])('keeps the status of %s on a hit', async (path, code) => {
+    await start();
+    await get(path);
+
+    expect(await get(path)).toMatchObject({ code, isHit: true });
+  });
 
   it('detects, with the verify option, a write that was made without an invalidation', async () => {
     const found: unknown[] = [];

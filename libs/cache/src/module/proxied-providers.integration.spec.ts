@@ -1,33 +1,29 @@
 import 'reflect-metadata';
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 
 import { describe, expect, it } from '@jest/globals';
-import { Controller, Get, Inject, Scope, UseInterceptors, type CallHandler, type Provider } from '@nestjs/common';
+import { Controller, Get, Inject, UseInterceptors, type CallHandler, type Provider } from '@nestjs/common';
 import { APP_INTERCEPTOR } from '@nestjs/core';
 import { map } from 'rxjs';
 
 import { observedWithMockCollector } from '../../test/observed.js';
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
-import { Cached, type CachedOptions } from '../interceptor/cached.decorator.js';
+import { Cached } from '../interceptor/cached.decorator.js';
 
 const observed = observedWithMockCollector();
 
 type State = Record<string, unknown>;
 
 interface Shop<S> {
-  /** Provides the token `state`, which both the handler and the outer interceptor inject. */
-  readonly state?: Provider;
+  /** Creates each request's store. Without it, the handler and the interceptor receive the tracer's storage. */
+  readonly state?: () => object;
   readonly handler?: (state: S) => unknown;
   readonly outer?: (body: unknown, state: S) => unknown;
-  readonly options?: CachedOptions;
   readonly isObserved?: boolean;
 }
-
-const perRequest = (useFactory: () => object): Provider => ({ provide: 'state', scope: Scope.REQUEST, useFactory });
 
 class Privacy {
   hidesEmail = false;
@@ -51,30 +47,39 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
   const startApplication = routeApplication(adapter);
 
   async function start<S = State>(shop: Shop<S>) {
-    const { state = { provide: 'state', useValue: {} }, handler, outer = (body) => body, isObserved = true } = shop;
+    const storage = new AsyncLocalStorage<object>();
+    const state: Provider = {
+      provide: 'state',
+      ...(shop.state ? { useValue: storage } : { useExisting: AsyncLocalStorage }),
+    };
+    const stateIn = (given: object) => (shop.state ? storage.getStore() : given) as S;
+    const { handler, outer = (body) => body, isObserved = true } = shop;
     let calls = 0;
     @Controller('toys')
     class ToysController {
       constructor(@Inject('state') private readonly state: object) {}
-      @Get(':name') @UseInterceptors(CacheInterceptor) @Cached(shop.options) async find() {
+      @Get(':name') @UseInterceptors(CacheInterceptor) @Cached() async find() {
         const call = ++calls;
-        return (await handler?.(this.state as S)) ?? { call };
+        return (await handler?.(stateIn(this.state))) ?? { call };
       }
     }
     const interceptor: Provider = {
       provide: APP_INTERCEPTOR,
-      scope: (state as { scope?: Scope }).scope ?? Scope.DEFAULT,
       inject: ['state'],
-      useFactory: (given: S) => ({
-        intercept: (_context: unknown, next: CallHandler) => next.handle().pipe(map((body) => outer(body, given))),
+      useFactory: (given: object) => ({
+        intercept: (_context: unknown, next: CallHandler) =>
+          next.handle().pipe(map((body) => outer(body, stateIn(given)))),
       }),
     };
     const { module, instrument } = observed();
-    const { get, warnings } = await startApplication({
-      ...(isObserved && instrument && { imports: [module], instrument }),
-      controllers: [ToysController],
-      providers: [state, interceptor],
-    });
+    const { get, warnings } = await startApplication(
+      {
+        ...(isObserved && instrument && { imports: [module], instrument }),
+        controllers: [ToysController],
+        providers: [state, interceptor],
+      },
+      (app) => app.use((_: unknown, __: unknown, next: () => void) => storage.run(shop.state?.() ?? {}, next)),
+    );
     const body = async (name = 'traced') => JSON.parse((await get(`/toys/${name}`)).body) as unknown;
     return { body, warnings: () => warnings.filter((line) => line.includes('was not cached')) };
   }
@@ -86,9 +91,9 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
       expect([await body(name), await body(name), warnings()]).toEqual([{ call: 1 }, { call: 1 }, []]);
     });
 
-    it('never shows a field that the interceptor hides because of a flag in a request-scoped provider', async () => {
+    it('never shows a field that the interceptor hides because of a flag in an async store', async () => {
       const { body, warnings } = await start<Privacy>({
-        state: perRequest(() => new Privacy()),
+        state: () => new Privacy(),
         handler: (privacy) => ((privacy.hidesEmail = true), { name: 'ann', email: 'ann@example.com' }),
         outer: (user, { hidesEmail }) => (hidesEmail ? { name: (user as State)['name'] } : user),
       });
@@ -98,16 +103,16 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
     });
 
     describe.each<[string, (hidden: string[]) => object, (state: never) => Set<string>]>([
-      ['in a provider', (hidden) => ({ hidden: new Set(hidden) }), (state: State) => state['hidden'] as never],
-      ['that is a provider', (hidden) => new Set(hidden), (state) => state],
-      ['whose subclass is a provider', (hidden) => new Fields(hidden), (state) => state],
+      ['in a store', (hidden) => ({ hidden: new Set(hidden) }), (state: State) => state['hidden'] as never],
+      ['that is a store', (hidden) => new Set(hidden), (state) => state],
+      ['whose subclass is a store', (hidden) => new Fields(hidden), (state) => state],
       ['that hides its members', (hidden) => ({ hidden: new Opaque(hidden) }), ({ hidden }) => hidden],
       ['behind a proxy', (hidden) => ({ hidden: forwarding(new Set(hidden)) }), ({ hidden }) => hidden],
       ['of another realm', (hidden) => runInNewContext('({ set: new Set(hidden) })', { hidden }), ({ set }) => set],
     ])('with a Set %s', (_where, create, setOf) => {
       const startWith = (hidden: string[], change: (set: Set<string>) => unknown) =>
         start<never>({
-          state: perRequest(() => create(hidden)),
+          state: () => create(hidden),
           handler: (state) => void change(setOf(state)),
           outer: (body, state) => ({ ...(body as State), isHidden: setOf(state).has('email') }),
         });
@@ -132,7 +137,6 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
 
     it("notices a change to another entry of the tracer's store", async () => {
       const { body, warnings } = await start<AsyncLocalStorage<Map<string, State>>>({
-        state: { provide: 'state', useExisting: AsyncLocalStorage },
         handler: (storage) => void Object.assign(storage.getStore()?.get('paging') ?? {}, { total: '42' }),
       });
 
@@ -141,26 +145,12 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
     });
   });
 
-  it('stores a background refresh that outlives its trace', async () => {
-    let delayMs = 0;
-    const { body, warnings } = await start({
-      options: { ttlMs: 1, staleWhileRevalidateMs: 60_000 },
-      handler: () => sleep(delayMs),
-    });
-    await body();
-    delayMs = 2000;
-
-    while (warnings().length === 0 && ((await body()) as State)['call'] === 1) await sleep(50);
-
-    expect(warnings()).toEqual([]);
-  });
-
   describe('without instrumentation', () => {
     it.each<[string, () => object, (state: State) => unknown]>([
-      ['a provider', () => new Proxy({}, {}), (state) => (state['flag'] = true)],
+      ['a store', () => new Proxy({}, {}), (state) => (state['flag'] = true)],
       ['its data', () => ({ data: new Proxy({}, {}) }), ({ data }) => ((data as State)['flag'] = true)],
     ])("notices a change behind the application's own proxy of %s", async (_what, create, change) => {
-      const { body } = await start({ state: perRequest(create), handler: (s) => void change(s), isObserved: false });
+      const { body } = await start({ state: create, handler: (s) => void change(s), isObserved: false });
 
       expect([await body(), await body()]).toEqual([{ call: 1 }, { call: 2 }]);
     });
@@ -182,7 +172,7 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
       ],
     ])('%s', async (_what, create, change, call) => {
       const { body } = await start<never>({
-        state: perRequest(create),
+        state: create,
         handler: (state) => void change(state),
         isObserved: false,
       });
@@ -197,7 +187,7 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
     ])('%s that differs at each read', async (_what, valueOf, call) => {
       let reads = 0;
       const getOwnPropertyDescriptor = () => ({ value: valueOf(++reads), enumerable: true, configurable: true });
-      const state = perRequest(() => new Proxy({ span: '' }, { getOwnPropertyDescriptor }));
+      const state = () => new Proxy({ span: '' }, { getOwnPropertyDescriptor });
       const { body } = await start({ state, isObserved: false });
 
       expect([await body(), await body()]).toEqual([{ call: 1 }, { call }]);
@@ -211,7 +201,7 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
       revoke();
       const keyless = new Proxy({}, { ownKeys: () => Reflect.ownKeys(revoked) });
       const classless = Object.defineProperty({}, 'constructor', counted);
-      const state = perRequest(() => withGetters({ data: withGetters({}), classless, revoked, keyless }));
+      const state = () => withGetters({ data: withGetters({}), classless, revoked, keyless });
       const { body } = await start({ state, isObserved: false });
 
       expect([await body(), await body(), getterCalls]).toEqual([{ call: 1 }, { call: 1 }, 0]);

@@ -13,7 +13,7 @@ import { arrivalOf, noteArrival } from '../serving/arrival.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import type { FollowedDatabase } from '../serving/followed-database.js';
 import { routePredictor } from './route-predictor.js';
-import { RouteSurvey } from './route-survey.js';
+import { RouteSurvey } from '../interceptor/route-survey.js';
 
 interface FastifyLike {
   addHook(name: 'onRequest', hook: (request: object, reply: object, next: () => void) => void): void;

@@ -10,7 +10,7 @@ import { pathCollection } from '../interceptor/path-key.js';
 import { unignoredProviders } from '../interceptor/request-key.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { bindingAdvice } from './binding-advice.js';
-import { isCache, RouteSurvey, type CachedMethod } from './route-survey.js';
+import { isCache, RouteSurvey, type CachedMethod } from '../interceptor/route-survey.js';
 
 const logger = new Logger('CoherentCache');
 const cacheableMethods: readonly RequestMethod[] = [RequestMethod.GET, RequestMethod.HEAD, RequestMethod.ALL];

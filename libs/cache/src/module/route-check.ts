@@ -3,7 +3,7 @@ import { RESPONSE_PASSTHROUGH_METADATA, SSE_METADATA } from '@nestjs/common/cons
 
 import { handlerOf, hasPathKey, pathCollection } from '../interceptor/path-key.js';
 import { declaredPaths } from './route-predictor.js';
-import { parametersOf, RouteSurvey, type CachedMethod } from './route-survey.js';
+import { parametersOf, RouteSurvey, type CachedMethod } from '../interceptor/route-survey.js';
 
 /**
  * Thrown at startup if routes with {@link Cached} cannot be cached. This applies to a route that uses `@Sse`, that

@@ -2,7 +2,7 @@ import { MODULE_PATH, PATH_METADATA } from '@nestjs/common/constants.js';
 import type { ApplicationConfig } from '@nestjs/core';
 
 import type { CachedOptions } from '../interceptor/cached.decorator.js';
-import type { CachedMethod } from './route-survey.js';
+import type { CachedMethod } from '../interceptor/route-survey.js';
 
 /** Returns the paths that a route's module, controller and handler declare, such as `/products/:name`. */
 export function declaredPaths({ host, controller, handler }: CachedMethod): readonly string[] {

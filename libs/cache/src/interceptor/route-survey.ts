@@ -11,9 +11,9 @@ import {
 
 import { inspectProvider } from '../integrations/inspect-provider.js';
 import { clsStoreReader } from '../integrations/nestjs-cls.js';
-import { cachedMetadata, type CachedOptions } from '../interceptor/cached.decorator.js';
-import { handlerOf } from '../interceptor/path-key.js';
-import type { Route } from '../interceptor/route.js';
+import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
+import { handlerOf } from './path-key.js';
+import type { Route } from './route.js';
 
 type Wrapper = ReturnType<DiscoveryService['getControllers']>[number];
 
