@@ -67,8 +67,7 @@ export const holdOffMutants: Parameters<typeof mutantsIn>[2] = [
   },
   {
     name: 'nested-keys-not-invalidated',
-    likelySeed: 9,
-    where: 'quick writer',
+    where: 'added keys',
     description: 'A hold-off is assumed to cover the keys that nested writes have added.',
     rule: 'Keys that the hold-off did not cover are invalidated after the commit.',
     edits: [['overlaps.js', ' && keys === overlap.keys', '']],

@@ -68,7 +68,7 @@ export const instanceMutants = mutantsIn(
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
       rule: 'An invalidation voids the loads in flight, regardless of their versions.',
-      edits: [['drop-key.js', '(store.state, key,', '({ ...store.state, flights: new Map() }, key,']],
+      edits: [['drop-key.js', '(store.state, key)', '({ ...store.state, flights: new Map() }, key)']],
     },
     {
       name: 'keeps-entries',
@@ -165,9 +165,9 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'nested-write-joins-finished-write',
-      likelySeed: 11,
-      description: 'A nested write passes its keys to an outer write that has already returned.',
-      rule: 'A nested write that outlives the outer write sends its own invalidations.',
+      where: 'left-behind writer',
+      description: 'A nested write leaves its error to an outer write that has already returned.',
+      rule: 'A nested write that outlives the outer write reports a missing acknowledgement itself.',
       edits: [['changes.js', 'change === undefined || change.isRunning ?', 'true ?']],
     },
     {
@@ -197,7 +197,7 @@ export const instanceMutants = mutantsIn(
       where: 'many keys',
       description: 'The leader sends a lease holder at most 256 keys at a time.',
       rule: 'A lease holder invalidates all keys of a write in one step.',
-      edits: [['lease-authority.js', '(session, this.digests);', '(session, this.digests).slice(0, 256);']],
+      edits: [['lease-authority.js', 'allPendingOf(session);', 'allPendingOf(session).slice(0, 256);']],
     },
     {
       name: 'notes-in-pieces',

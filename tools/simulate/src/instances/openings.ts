@@ -10,7 +10,7 @@ const elect = (...heardAfterMs: number[]): Step => ({ kind: 'elect', at: 1, hear
 export const cut = (at: number, ms = 9_000): Step => ({ kind: 'cut', at, ms });
 const sever = (at: number, from: number): Step => ({ kind: 'sever', at, from, ms: 9_000 });
 
-function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0): ChangeStep {
+export function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0): ChangeStep {
   return { kind: 'change', at, toy: 'tux', manner, names: 'key', lastsMs };
 }
 
@@ -22,7 +22,8 @@ export function earlierChanges(writers: readonly number[], lastsMs = 1.5): reado
   return [...writers.map((at) => change(at, 'plain', lastsMs)), wait(lastsMs + 1_000)];
 }
 
-const repeated = (count: number, steps: () => readonly Step[]): Step[] => Array.from({ length: count }).flatMap(steps);
+export const repeated = (count: number, steps: () => readonly Step[]): Step[] =>
+  Array.from({ length: count }).flatMap(steps);
 
 /** Scripted first steps of a simulation, for cases that random steps rarely reach. Instance 0 leads first. */
 export const openings: Readonly<Record<string, Opening>> = {

@@ -151,7 +151,12 @@ export class Shoppers {
         // Heartbeats tell the leader in advance which key collections an instance writes to. Nest the write in one to
         // `orders`, so that its own keys have not been announced that way.
         const dieSoon = () => void member.process.after(2, () => void die());
-        return cache.mutate('orders/1', () => cache.mutate(keys, () => abandon(0)).then(dieSoon));
+        return cache.mutate('orders/1', () =>
+          cache
+            .mutate(keys, () => undefined)
+            .then(() => abandon(0))
+            .then(dieSoon),
+        );
       }
       case 'nested':
         return cache.mutate('orders/1', () => cache.mutate(keys, () => this.fleet.hop(member)).then(commit));
