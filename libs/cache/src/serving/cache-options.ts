@@ -123,7 +123,8 @@ export interface KeepingOptions {
    *
    * Without a timeout, a hung load does not block its key. When a load has run for 5 s, or for 60 s if the cache follows
    * a database, one of the callers that wait for it starts another. That delay doubles each time. The waiting callers
-   * receive the first valid result, except that a route's request always waits for a load that it has started itself.
+   * receive the first valid result. A caller of `wrap` or `fetch` then aborts a load that it has started meanwhile,
+   * whereas a route's request waits for its own load.
    */
   readonly fillTimeoutMs?: number;
   /**

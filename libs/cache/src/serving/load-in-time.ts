@@ -9,45 +9,56 @@ import { UnshareableResponse } from './response/unshareable-response.js';
 
 const neverAborted = new AbortController().signal;
 
+/** Ends a load whose caller has received another result, and may have released the resources that the load uses. */
+export class SupersededError extends Error {
+  override readonly message = 'An earlier load of this key has finished first.';
+}
+
 /**
  * Runs a load for at most `fillTimeoutMs`, if that is set, and settles its ticket if it fails.
  *
  * @param ticket - Undefined for a load that bypasses the cache.
+ * @param superseded - The load is discarded if this resolves first.
  */
 export async function loadInTime(
   runtime: CacheRuntime,
   ticket: FillTicket | undefined,
   request: RequestedLoad,
+  superseded?: Promise<unknown>,
 ): Promise<PerformedLoad> {
   const { state, scheduler, config, counters } = runtime;
   const abort = new AbortController();
-  let cancel = () => {};
-  const timeout = new Promise<never>((_resolve, reject) => {
-    const { fillTimeoutMs } = config;
-    if (fillTimeoutMs === undefined) return;
-    cancel = scheduler.after(fillTimeoutMs, () => {
-      const error = new FillTimeoutError(listedKeyOf(request.key), fillTimeoutMs);
+  const { fillTimeoutMs } = config;
+  let stop: ((error: Error) => void) | undefined;
+  const stopped = new Promise<never>((_resolve, reject) => {
+    stop = (error) => {
       reject(error);
       abort.abort(error);
-    });
+    };
   });
+  const cancel =
+    fillTimeoutMs === undefined
+      ? undefined
+      : scheduler.after(fillTimeoutMs, () => stop?.(new FillTimeoutError(listedKeyOf(request.key), fillTimeoutMs)));
+  void superseded?.then(() => stop?.(new SupersededError()));
   let loading: Promise<unknown> | undefined;
   try {
     const loaded = performLoad(runtime, request, request.how.ignoresSignal === true ? neverAborted : abort.signal);
     loading = loaded;
-    return await Promise.race([loaded, timeout]);
+    return await Promise.race([loaded, stopped]);
   } catch (error) {
-    if (!(error instanceof UnshareableResponse)) counters.loadErrors += 1;
+    if (!(error instanceof UnshareableResponse || error instanceof SupersededError)) counters.loadErrors += 1;
     if (ticket === undefined) throw error;
     if (abort.signal.aborted && loading !== undefined) abandon(runtime, ticket, loading);
     else failFill(state, ticket);
     throw error;
   } finally {
-    cancel();
+    cancel?.();
+    stop = undefined;
   }
 }
 
-/** Counts a timed-out load towards `fillsInFlightMax` until it ends, because it may ignore its abort signal. */
+/** Counts an aborted load towards `fillsInFlightMax` until it ends, because it may ignore its abort signal. */
 function abandon({ state }: CacheRuntime, ticket: FillTicket, loading: Promise<unknown>): void {
   abandonFill(state, ticket);
   const release = () => releaseFill(state);

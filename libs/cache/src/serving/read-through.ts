@@ -39,13 +39,13 @@ import {
 } from './read-request.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
-import { loadInTime } from './load-in-time.js';
+import { loadInTime, SupersededError } from './load-in-time.js';
 import { dependentTtlOf, type LookUp } from './look-up-terms.js';
 import { beginNestedRead, inheritExpiry, inheritSources, type EndRead } from './nested-reads.js';
 import { reasonOf, type OutcomeReason } from './past-requests.js';
 import type { PerformedLoad } from './perform-load.js';
 import { counterOf, type ForwardDetail } from './served-as.js';
-import { Overdue, waitForOwn, waitForShared, type LoadStart, type SharedLoad } from './shared-load.js';
+import { Overdue, replacementFor, waitForOwn, waitForShared, type LoadStart, type SharedLoad } from './shared-load.js';
 import { compareWithLoad, isSampled, verify } from './verification.js';
 
 export type { Load, LookUp, Served };
@@ -280,8 +280,8 @@ export class ReadThrough implements Reader {
       return serveHeld();
     }
     this.runtime.counters.misses += 1;
-    return this.forwarded(waitForOwn(outcome, request), { because: 'stale', collapsed: false }, request).catch((error: unknown) =>
-      error instanceof UnshareableResponse ? Promise.reject(error) : serveHeld(),
+    return this.forwarded(waitForOwn(outcome, request), { because: 'stale', collapsed: false }, request).catch(
+      (error: unknown) => (error instanceof UnshareableResponse ? Promise.reject(error) : serveHeld()),
     );
   }
 
@@ -313,6 +313,7 @@ export class ReadThrough implements Reader {
     } catch (failure) {
       if (failure instanceof Overdue) return await this.respond(failure.retry(this.runtime, request));
       const { error, scope } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
+      if (error instanceof SupersededError) return await this.respond(request);
       const { state, scheduler, counters, mode } = this.runtime;
       // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
       // groups (tags) of a failed load are unknown, so assume that an invalidation of any group affects it.
@@ -392,12 +393,16 @@ export class ReadThrough implements Reader {
     }
   }
 
-  private load(ticket: FillTicket | undefined, { key, load, how, knownGroups }: ReadRequest): Promise<PerformedLoad> {
+  private load(ticket: FillTicket | undefined, request: ReadRequest): Promise<PerformedLoad> {
+    const { key, load, how, knownGroups } = request;
     let scope: LoadScope | undefined;
     const started = (given: LoadScope): void => void (scope = given);
-    return loadInTime(this.runtime, ticket, { key, load, how, knownGroups, started }).catch((error: unknown) =>
-      Promise.reject(new FailedLoad(error, scope)),
-    );
+    return loadInTime(
+      this.runtime,
+      ticket,
+      { key, load, how, knownGroups, started },
+      ticket && replacementFor(request),
+    ).catch((error: unknown) => Promise.reject(new FailedLoad(error, scope)));
   }
 
   private conclude(

@@ -94,6 +94,23 @@ describe.each(Object.entries(modes))('a load without fillTimeoutMs %s', (_, crea
     expect([results, cache.get(key), cache.stats().lateJoinsPrevented]).toEqual([expected, first, 0]);
   });
 
+  it.each([false, true])(
+    'discards a load whose caller has taken an earlier result (written: %s)',
+    async (isWritten) => {
+      const { cache, loads, results, read, wait, end } = start(create);
+      await read('ab');
+      if (isWritten) cache.invalidate(key);
+      await wait(5_000);
+      await read('c');
+
+      await end('a');
+      await end('b');
+
+      expect([loads.get('b')?.signal.aborted, results['b']]).toEqual([true, 'a']);
+      expect([results['c'], cache.get(key)]).toEqual(isWritten ? [undefined, undefined] : ['a', 'a']);
+    },
+  );
+
   it('does not replace the result of a later load', async () => {
     const { cache, results, read, wait, end } = start(create);
     await read('ab');

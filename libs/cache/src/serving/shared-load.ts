@@ -39,9 +39,14 @@ export class Overdue {
   }
 }
 
-/** Waits for the request's own load. A route's load must not outlive its request, whose resources it uses. */
-export function waitForOwn(outcome: Promise<LoadOutcome>, { earlier, how }: ReadRequest): Promise<LoadOutcome> {
-  return earlier === undefined || how.routeOptions !== undefined ? outcome : Promise.race([outcome, earlier]);
+/** Returns the result that can replace the request's own load. A route's method must not outlive its interceptors. */
+export function replacementFor({ earlier, how }: ReadRequest): Promise<LoadOutcome> | undefined {
+  return how.routeOptions === undefined ? earlier : undefined;
+}
+
+export function waitForOwn(outcome: Promise<LoadOutcome>, request: ReadRequest): Promise<LoadOutcome> {
+  const replacement = replacementFor(request);
+  return replacement === undefined ? outcome : Promise.race([outcome, replacement]);
 }
 
 /**
