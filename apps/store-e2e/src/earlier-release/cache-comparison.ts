@@ -35,9 +35,9 @@ export async function cacheDifferences(selection: Selection): Promise<string[]> 
   const release = await EarlierRelease.install(previousRelease, []);
   try {
     const previous = release.fileOf('cache-tests', '');
-    await node([compiler, current, previous]);
+    await node(compiler, current, previous);
     const runs = [
-      record(previous, selection, 'cached', { CACHE_RELEASE: 'previous' }),
+      record(previous, selection, 'cached'),
       record(current, selection, 'cached'),
       record(current, selection, 'uncached'),
     ] as const;
@@ -49,25 +49,16 @@ export async function cacheDifferences(selection: Selection): Promise<string[]> 
   }
 }
 
-async function node(args: string[], variables: NodeJS.ProcessEnv = {}): Promise<string> {
-  const env = { ...process.env, ...variables };
-  return (await promisify(execFile)(process.execPath, args, { env, maxBuffer: 1e8, timeout: 500_000 })).stdout;
+async function node(...args: string[]): Promise<string> {
+  return (await promisify(execFile)(process.execPath, args, { maxBuffer: 1e8, timeout: 500_000 })).stdout;
 }
 
-async function record(
-  folder: string,
-  selection: Selection,
-  caching: 'cached' | 'uncached',
-  variables?: NodeJS.ProcessEnv,
-): Promise<Observation[]> {
+async function record(folder: string, selection: Selection, caching: 'cached' | 'uncached'): Promise<Observation[]> {
   // Each run has its own server, because one run's open transactions could delay another's change log.
   const server = hasPostgres ? await startPostgres() : undefined;
   try {
     return JSON.parse(
-      await node(
-        [join(folder, 'releases/record.js'), JSON.stringify(selection), caching, server?.url ?? ''],
-        variables,
-      ),
+      await node(join(folder, 'releases/record.js'), JSON.stringify(selection), caching, server?.url ?? ''),
     );
   } finally {
     await server?.dispose();

@@ -20,7 +20,6 @@ import {
 } from '../../src/index.js';
 import { acrossInstances } from '../../src/leader/index.js';
 import { followPostgres } from '../../src/postgres/index.js';
-import { oneProcess } from './one-process.js';
 
 /** The data of one application, which is a revision for each key, and the way in which its cache learns of writes. */
 export interface Source {
@@ -54,7 +53,7 @@ function mutating(imports: DynamicModule[]): Source {
 }
 
 export const modes: Readonly<Record<string, OpenSource>> = {
-  default: async (options) => mutating([CoherentCacheModule.forRoot({ ...common, ...options, ...oneProcess })]),
+  default: async (options) => mutating([CoherentCacheModule.forRoot({ ...common, ...options, instances: 'one' })]),
 
   acrossInstances: async (options) => {
     // The packed previous release, on which these applications also run, does not contain `LeaderTestingModule`.

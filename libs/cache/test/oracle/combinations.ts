@@ -1,5 +1,5 @@
 import type { Mode } from './modes.js';
-import { isNested, routeOf, usesBridge, type Path, type Reader } from './readers.js';
+import { isNested, usesBridge, type Path, type Reader } from './readers.js';
 import { spellings } from './row.js';
 import { timings, type Timing } from './timings.js';
 import { writes, type Target, type Write } from './writes.js';
@@ -55,6 +55,6 @@ export function combinationsOf(mode: Mode, reader: Reader): Combination[] {
 }
 
 /** Whether every read must load, because the cache cannot know that a hit would be correct. */
-export function mustLoad(path: Path): boolean {
-  return routeOf(path)?.check === 'changes arguments';
+export function mustLoad(mode: Mode, [entrance]: Path): boolean {
+  return mode === 'followPostgres' && entrance === 'a job';
 }

@@ -60,7 +60,7 @@ async function checkWrite(combination: Combination, instances: readonly Instance
   return describe(`${reader.name} | ${write} of the ${target} | ${timing} | ${spelling}`, observer);
 }
 
-async function readUntilLoadsStop(observer: Observer, visits: readonly Visit[]): Promise<void> {
+async function readUntilLoadsStop(mode: Mode, observer: Observer, visits: readonly Visit[]): Promise<void> {
   const { row } = observer;
   let hasLoaded = true;
   for (let round = 0; round < 2 || (hasLoaded && round < roundsMax);) {
@@ -71,7 +71,7 @@ async function readUntilLoadsStop(observer: Observer, visits: readonly Visit[]):
       const { loads } = row;
       await observer.read(visit);
       hasLapsed ||= !hasLease(visit.instance);
-      if (!mustLoad(row.reader.paths[visit.offset] as Path)) hasLoaded ||= row.loads > loads;
+      if (!mustLoad(mode, row.reader.paths[visit.offset] as Path)) hasLoaded ||= row.loads > loads;
       else if (row.loads === loads) observer.violations.set('unsafe hit', 'a read did not load');
     }
     // An instance without a lease has to load, so such a round shows nothing.
@@ -82,19 +82,19 @@ async function readUntilLoadsStop(observer: Observer, visits: readonly Visit[]):
 }
 
 /** Lets every caller read on every instance, then without permission, and then under two spellings of the ID. */
-async function checkWithoutWrites(reader: Reader, instances: readonly Instance[]): Promise<string[]> {
+async function checkWithoutWrites(mode: Mode, reader: Reader, instances: readonly Instance[]): Promise<string[]> {
   const row = createRow(reader);
   const observer = new Observer(row);
   const [id, otherId] = spellings['a writer with leading zeros'](row.number);
   const visits = instances.flatMap((instance) =>
     callers.flatMap((caller) => reader.paths.map((_, offset): Visit => ({ instance, offset, id, ...caller }))),
   );
-  await readUntilLoadsStop(observer, visits);
+  await readUntilLoadsStop(mode, observer, visits);
   row.isForbidden = true;
   await observer.readEach(visits.slice(0, callers.length));
   row.isForbidden = false;
   const respelled = visits.slice(0, reader.paths.length).flatMap((visit) => [visit, { ...visit, id: otherId }]);
-  await readUntilLoadsStop(observer, respelled);
+  await readUntilLoadsStop(mode, observer, respelled);
   return describe(`${reader.name} | no write`, observer);
 }
 
@@ -104,7 +104,7 @@ export async function runOracle(run: Run): Promise<string[][]> {
   const included = readers.filter((reader) => combinationsOf(mode, reader).length > 0);
   const setup = await modes[mode]({ fillTimeoutMs: neverMs }, databaseUrl);
   return withInstances(setup, platform, included, async (instances) => {
-    const results = await Promise.all(included.map((reader) => checkWithoutWrites(reader, instances)));
+    const results = await Promise.all(included.map((reader) => checkWithoutWrites(mode, reader, instances)));
     await Promise.all(
       included.map(async (reader) => {
         const prng = new Prng(seed * readers.length + readers.indexOf(reader));

@@ -20,7 +20,6 @@ import {
 } from '../../src/index.js';
 import { acrossInstances } from '../../src/leader/index.js';
 import { followPostgres, installSql } from '../../src/postgres/index.js';
-import { oneProcess } from '../differential/one-process.js';
 import { perUserOrVisitor } from '../examples/optional-login.js';
 import type { Script, Session } from './session.js';
 import { connect, openShop, type ShopOptions } from './shop.js';
@@ -127,7 +126,7 @@ export const examples: Readonly<Record<string, Script>> = {
   },
 
   'an inner interceptor that sets request.startTime': mutating({
-    module: { ...oneProcess, ignoreLocals: ['request.startTime'] },
+    module: { instances: 'one', ignoreLocals: ['request.startTime'] },
     interceptors: [
       { intercept: (_, next) => next.handle() },
       CacheInterceptor,
@@ -156,7 +155,7 @@ export const examples: Readonly<Record<string, Script>> = {
     const mismatches: string[] = [];
     const shop = await openShop(session, {
       module: {
-        ...oneProcess,
+        instances: 'one',
         verify: 1,
         onMismatch: ({ key, path }) => void mismatches.push(`${key} is stale at ${path}`),
       },

@@ -12,7 +12,6 @@ import {
   type CachedOptions,
   type OwnDataCacheOptions,
 } from '../../src/index.js';
-import { oneProcess } from '../differential/one-process.js';
 import type { Session } from './session.js';
 
 export interface ShopRequest {
@@ -55,7 +54,10 @@ export async function openShop(session: Session, options: ShopOptions = {}): Pro
   const read = async (request: ShopRequest): Promise<unknown> =>
     options.read ? options.read(shop, request) : { price: shop.price, user: request.user };
 
-  const cacheModule = CoherentCacheModule.forRoot({ isGlobal: true, ...(options.module ?? oneProcess) });
+  const cacheModule = CoherentCacheModule.forRoot({
+    isGlobal: true,
+    ...(options.module ?? { instances: 'one' as const }),
+  });
   const root = {
     module: class Root {},
     imports: [cacheModule, ...imports],
