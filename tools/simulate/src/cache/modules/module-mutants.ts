@@ -103,8 +103,8 @@ const wiring = mutantsIn(
       rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
       edits: [
         [
-          'interceptor/route-request.js',
-          'const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);',
+          'interceptor/route-call.js',
+          'const minimum = parseMinimumVersion(this.request.headers[runtime.config.minimumVersionHeader]);',
           'const minimum = undefined;',
         ],
       ],

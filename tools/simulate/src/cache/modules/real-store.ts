@@ -1,7 +1,8 @@
 import 'reflect-metadata';
 
-import { HttpException, type CallHandler, type ExecutionContext } from '@nestjs/common';
-import { Reflector, type HttpAdapterHost } from '@nestjs/core';
+import { HttpException, type CallHandler } from '@nestjs/common';
+import { ApplicationConfig, ModulesContainer, Reflector, type HttpAdapterHost } from '@nestjs/core';
+import { ExecutionContextHost } from '@nestjs/core/helpers/execution-context-host.js';
 import { defer, lastValueFrom } from 'rxjs';
 
 import { absent, Cached, CacheInterceptor, formatMinimumVersion, type Version, versioned } from '@quorumkit/cache';
@@ -27,14 +28,15 @@ const longestLeaseMs = 2_000;
 const asOf = (revision: number): string => (revision === 0 ? 'as before any sale' : `as after sale ${revision}`);
 const keyOf = (name: string): `${string}/${string}` => `products/${name}`;
 
-/** A cached route handler. The interceptor reads only its `@Cached` metadata. */
+/** The controller of the cached route. */
 class Products {
+  constructor(private readonly read: (name: string) => Promise<CachedResult>) {}
+
   @Cached({ key: ({ name }) => `products/${name}` })
-  product(): CachedResult {
-    throw new Error('the simulated store responds instead');
+  product(name: string): Promise<CachedResult> {
+    return this.read(name);
   }
 }
-const handler = Products.prototype.product;
 
 /** A shopper's own write, with its revision in the reference model and the version that the origin service returned. */
 interface OwnChange {
@@ -135,8 +137,10 @@ export class RealStore {
     const owed = Math.max(this.revisions.owed(frontendName, name), own?.revision ?? 0);
     const headers = own === undefined ? {} : { 'min-version': formatMinimumVersion(own.version) };
     const request = { method: 'GET', url: `/products/${name}`, headers, params: { name }, query: {} };
-    const next: CallHandler = { handle: () => defer(() => this.readAtOwner(frontend, name)) };
-    lastValueFrom(defer(() => frontend.interceptor.intercept(contextOf(request), next))).then(
+    const context = new ExecutionContextHost([request, {}], Products, Products.prototype.product);
+    const products = new Products((product) => this.readAtOwner(frontend, product));
+    const next: CallHandler = { handle: () => defer(() => products.product(name)) };
+    lastValueFrom(defer(() => frontend.interceptor.intercept(context, next))).then(
       (shown) => this.shown(frontend, name, owed, shown),
       (error: unknown) => this.failed(frontend, name, owed, error),
     );
@@ -263,6 +267,8 @@ export class RealStore {
       adapterHost as unknown as HttpAdapterHost,
       new Reflector(),
     );
+    // Nest injects these properties.
+    Object.assign(interceptor, { nestModules: new ModulesContainer(), nestApplication: new ApplicationConfig() });
     const incarnation: FrontendIncarnation = { name, subscriber, interceptor, dead: false };
     this.frontends.set(name, incarnation);
     subscriber.lease.start();
@@ -315,7 +321,7 @@ export class RealStore {
   private shown({ name: who, dead }: FrontendIncarnation, name: string, owed: number, shown: unknown): void {
     if (dead) return;
     this.reads += 1;
-    const body = (typeof shown === 'string' ? JSON.parse(shown) : shown) as { readonly revision: number };
+    const body = shown as { readonly revision: number };
     this.recordMessage(who, 'shoppers', `${name} ${asOf(body.revision)}`);
     if (body.revision < owed)
       this.violate(
@@ -334,15 +340,4 @@ export class RealStore {
     else if (!this.revisions.wasAbsentSince(name, owed))
       this.violate('Fresh Reads', `${who} shows no ${name} to who is owed ${owed}`);
   }
-}
-
-function contextOf(request: object): ExecutionContext {
-  const http = { getRequest: () => request, getResponse: () => ({}) };
-  const context = {
-    getHandler: () => handler,
-    getClass: () => Products,
-    getType: () => 'http',
-    switchToHttp: () => http,
-  };
-  return context as unknown as ExecutionContext;
 }
