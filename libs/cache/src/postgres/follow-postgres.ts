@@ -58,7 +58,7 @@ import type { TableSelection } from './sql/table-selection.js';
  *
  * **Inputs other than tables.** Unless a route or a `wrap` collection sets its own `ttlMs`, the first hit on an entry
  * that is 5 s old is compared with a new load. That is repeated whenever another 5 s and 10 hits have passed. The
- * comparison covers the status, the headers that the handler sets, and the body. A 4xx error and a response that cannot
+ * comparison covers the method's result and the headers in `storeHeaders`. A 4xx error and a response that cannot
  * be shared count as differences. A load whose SQL reads the clock is not cached. Guards may read the clock, because
  * they run on every request.
  *

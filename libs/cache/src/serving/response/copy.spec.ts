@@ -28,11 +28,9 @@ class Stocked {
   }
 }
 
-const hitOn = <T>(stored: T): T => firstCopyOf(stored, { isOfCopy: true });
-
 describe.each([
   { which: 'the stored copy', copyOf: firstCopyOf },
-  { which: "a hit's copy", copyOf: <T>(value: T): T => hitOn(firstCopyOf(value)) },
+  { which: "a hit's copy", copyOf: <T>(value: T): T => new Payload(value).value as T },
 ])('$which of a cached value', ({ copyOf }) => {
   it("copies a small Buffer without retaining Node's shared buffer pool", () => {
     const small = copyOf({ photo: Buffer.from('a few bytes') }).photo;
@@ -189,9 +187,10 @@ describe('the copies that hits receive', () => {
       const shared: unknown[] = [new Date(0), /a/g, new Uint8Array([1]), Buffer.from('a')];
       const original = outer([inner(shared), inner(shared)]);
       shared.push(original);
-      const stored = firstCopyOf(original);
+      const payload = new Payload(original);
+      const stored = payload.held as object;
 
-      const hits = [hitOn(stored), hitOn(stored)];
+      const hits = [payload.value, payload.value] as object[];
 
       const shapeOf = (value: object): string => inspect(value, { depth: null, showHidden: true });
       expect(hits.map(shapeOf)).toEqual([shapeOf(stored), shapeOf(stored)]);
@@ -208,11 +207,11 @@ describe('the copies that hits receive', () => {
         return String((inspections += 1));
       }
     }
-    const stored = firstCopyOf([new Counted()]);
+    const payload = new Payload([new Counted()]);
 
-    hitOn(stored);
+    const hit = payload.value;
 
-    expect(inspections).toBe(1);
+    expect([inspections, Array.isArray(hit)]).toEqual([1, true]);
   });
 });
 

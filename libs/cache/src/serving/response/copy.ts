@@ -37,34 +37,25 @@ interface Walk extends Recipe {
    */
   within?: string | undefined;
   /** True inside a Mongoose document, because its copy would not track changes to its arrays for `save`. */
-  rejectsObjectIds: boolean;
+  rejectsObjectIds?: boolean | undefined;
   bytes: number;
 }
 
-const recipes = new WeakMap<object, Recipe>();
-
 /**
  * Returns a deep copy that shares no mutable state with the original, so that callers cannot modify a cached value.
- * Prototypes are preserved, so serializers see the same classes as they would without the cache. Set `isOfCopy` if the
- * value is itself an unmodified copy, which is then copied several times faster.
+ * Prototypes are preserved, so serializers see the same classes as they would without the cache.
  *
  * @throws UncopyableError for an instance that has private state, or its own accessors, functions or event emitters.
  */
-export function copyOf<T>(value: T, { isOfCopy = false } = {}): T {
-  if (typeof value !== 'object' || value === null) return value;
-  const recipe = isOfCopy ? recipes.get(value) : undefined;
-  return (recipe === undefined ? measuredCopyOf(value).copy : follow(recipe)) as T;
+export function copyOf<T>(value: T): T {
+  return measuredCopyOf(value).copy as T;
 }
 
-/** Works like `copyOf`, and also estimates the memory of the copy. */
-export function measuredCopyOf(
-value: unknown): { readonly copy: unknown; readonly bytes: number } {
-  const walk: Walk = { objects: [], clones: [], links: [], fills: [], known: new Map(), rejectsObjectIds: false, bytes: 0 };
-  const { objects, clones, links, fills } = walk;
-  if (copied(value, walk) === undefined) return { copy: value, bytes: walk.bytes };
-  // `slice` releases the spare capacity of an array.
-  recipes.set(objects[0] as object, { objects: objects.slice(), clones: clones.slice(), links: links.slice(), fills });
-  return { copy: objects[0], bytes: walk.bytes };
+/** Works like `copyOf`, and also estimates the memory. While the copy is unmodified, `again` copies it much faster. */
+export function measuredCopyOf(value: unknown): { copy: unknown; bytes: number; again: () => unknown } {
+  const walk: Walk = { objects: [], clones: [], links: [], fills: [], known: new Map(), bytes: 0 };
+  const copy = copied(value, walk) === undefined ? value : walk.objects[0];
+  return { copy, bytes: walk.bytes, again: copierOf(copy, walk) };
 }
 
 /**
@@ -77,13 +68,18 @@ export function ownBytes(bytes: Uint8Array): Buffer {
   return copy;
 }
 
-function follow({ objects, clones, links, fills }: Recipe): unknown {
-  const copies = objects.slice();
-  for (let at = 0; at < copies.length; at++) copies[at] = (clones[at] as Clone)(copies[at] as never);
-  for (let at = 0; at < links.length; at += 3)
-    (copies[links[at] as number] as Properties)[links[at + 1] as PropertyKey] = copies[links[at + 2] as number];
-  for (const [target, contents, fill] of fills) fill(copies[target] as never, copies[contents] as never);
-  return copies[0];
+function copierOf(copy: unknown, recipe: Recipe): () => unknown {
+  // `slice` releases the spare capacity of an array.
+  const [objects, clones, links] = [recipe.objects.slice(), recipe.clones.slice(), recipe.links.slice()];
+  const { fills } = recipe;
+  return () => {
+    const copies = objects.slice();
+    for (let at = 0; at < copies.length; at++) copies[at] = (clones[at] as Clone)(copies[at] as never);
+    for (let at = 0; at < links.length; at += 3)
+      (copies[links[at] as number] as Properties)[links[at + 1] as PropertyKey] = copies[links[at + 2] as number];
+    for (const [target, contents, fill] of fills) fill(copies[target] as never, copies[contents] as never);
+    return copies[0] ?? copy;
+  };
 }
 
 const prototypeOf = Object.getPrototypeOf as (value: object) => object | null;
@@ -100,7 +96,7 @@ const clone = {
   array: (array: unknown[]) => array.slice(),
   // `slice` would call the constructor of a subclass.
   elements: (array: unknown[]) => ([] as unknown[]).concat(array),
-  subclassedArray: (array: unknown[]) => withPrototypeOf(array, ([] as unknown[]).concat(array)),
+  subclassedArray: (array: unknown[]): object => withPrototypeOf(array, clone.elements(array)),
   object: (object: object) => ({ ...object }),
   instance: (instance: object) => withPrototypeOf(instance, { ...instance }),
   emptyInstance: (instance: object) => Object.create(prototypeOf(instance)) as object,

@@ -1,4 +1,4 @@
-import { copyOf, measuredCopyOf } from './copy.js';
+import { measuredCopyOf } from './copy.js';
 import { BufferedStream } from './streamed-body.js';
 
 export type HeaderValue = string | number | readonly string[];
@@ -16,20 +16,24 @@ export class Payload {
   readonly held: unknown;
   /** The estimated memory of the payload. */
   readonly bytes: number;
+  private readonly again: () => unknown;
 
   /** @throws UncopyableError if the value cannot be copied. */
   constructor(
     value: unknown,
     readonly headers?: StoredHeaders,
   ) {
-    const { copy, bytes } =
-      value instanceof BufferedStream ? { copy: value, bytes: value.bytes } : measuredCopyOf(value);
+    const { copy, bytes, again } =
+      value instanceof BufferedStream
+        ? { copy: value, bytes: value.bytes, again: value.again.bind(value) }
+        : measuredCopyOf(value);
     this.held = copy;
     this.bytes = bytes;
+    this.again = again;
   }
 
   /** Returns a new copy of the value on each access. */
   get value(): unknown {
-    return this.held instanceof BufferedStream ? this.held.again() : copyOf(this.held, { isOfCopy: true });
+    return this.again();
   }
 }
