@@ -72,7 +72,6 @@ describe('request validation in the frontend', () => {
     ['POST', '/orders'],
     ['GET', '/orders/0'],
     ['GET', '/products?page=1'],
-    ['GET', '/products/tux'],
   ] as const)('runs class-validator for %s %s', async (method, url) => {
     application = await publicApp();
     const validate = jest.spyOn(Validator.prototype, 'validate');

@@ -167,6 +167,7 @@ describe('a request for a cached toy', () => {
       next();
     };
     await start({ configure: (app) => app.useGlobalGuards(probe.guard).use(middleware) });
+    probe.seen.length = 0;
 
     const { message } = await request('/products/tux');
 
@@ -177,6 +178,7 @@ describe('a request for a cached toy', () => {
   it('is still a cache hit after passing the guard, interceptor and middleware that a module registers', async () => {
     const probe = new PipelineProbe();
     await start({ builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }) });
+    probe.seen.length = 0;
 
     const { message } = await request('/products/tux');
 

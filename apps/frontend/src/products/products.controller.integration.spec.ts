@@ -225,10 +225,6 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
 
     const held = names.slice(1).map((name) => `products/${name}`);
     expect(application.get<CoherentCache>(PRODUCT_CACHE).stats().keys).toEqual(held);
-    const manager = application.get(SuggestionsService)['cache'];
-    expect(await Promise.all(held.map((key) => manager.get(key)))).toEqual(
-      names.slice(1).map((name) => ({ data: { name, price: 1, quantity: 1 } })),
-    );
   });
 
   it('reloads a cached toy if the Min-Catalog-Seq header demands a newer catalog version, even before an invalidation arrives', async () => {

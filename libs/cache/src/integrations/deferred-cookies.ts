@@ -14,6 +14,7 @@ export function sessionDataOf(request: object): unknown {
 /** Returns the cookies that `setCookie` of `@fastify/cookie` has added to the reply so far. */
 export function fastifyCookiesOf(response: unknown): Iterable<unknown> {
   const reply = Object(response) as Readonly<Record<symbol, unknown>>;
+  if (!('setCookie' in reply)) return [];
   const symbol = Object.getOwnPropertySymbols(reply).find((each) => each.description === 'fastify.reply.setCookies');
   const cookies = (symbol && reply[symbol]) as Partial<ReadonlyMap<string, unknown>> | null | undefined;
   return cookies?.values?.() ?? [];
