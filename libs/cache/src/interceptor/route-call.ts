@@ -1,4 +1,10 @@
-import { NotFoundException, type CallHandler, type ExecutionContext, type HttpServer } from '@nestjs/common';
+import {
+  NotFoundException,
+  type CallHandler,
+  type ExecutionContext,
+  type HttpServer,
+  type NestInterceptor,
+} from '@nestjs/common';
 import { isObservable, map, Observable, tap } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
@@ -32,6 +38,9 @@ export type Method = (parameters: readonly unknown[]) => unknown;
 
 /** Marks a request whose method has been called. Nest creates one execution context for each request. */
 const called = Symbol('called');
+const opened = Symbol('opened');
+
+type MarkedContext = ExecutionContext & { [called]?: true; [opened]?: RouteCall };
 
 /** Collects the keys and groups that interceptors, pipes and wrappers use, which the entry then depends on. */
 class CallScope extends LoadScope {
@@ -47,8 +56,22 @@ const isCallScope = (scope: object): scope is CallScope => scope instanceof Call
 
 /** Returns the request for a cached route that the calling code belongs to. */
 export function currentCall(): RouteCall | undefined {
-  return currentScope(isCallScope)?.call;
+  const call = currentScope(isCallScope)?.call;
+  return call?.hasEnded === true ? undefined : call;
 }
+
+/**
+ * Runs after a route's last interceptor, and puts the request's `RouteCall` back into the async context. An interceptor
+ * with a queue continues a request in the context of another, whose key must not receive the result.
+ */
+export const callRestorer: NestInterceptor = {
+  intercept({ [opened]: call }: MarkedContext, next: CallHandler): Observable<unknown> {
+    if (call === undefined || call === currentCall()) return next.handle();
+    return new Observable((subscriber) =>
+      enter(call.scope, (leave) => (subscriber.add(leave), next.handle().subscribe(subscriber))),
+    );
+  },
+};
 
 /** One request for a cached route, from `CacheInterceptor` through the rest of Nest's pipeline and back. */
 export class RouteCall {
@@ -73,12 +96,13 @@ export class RouteCall {
   constructor(
     private readonly cache: CoherentCache,
     readonly route: Route,
-    readonly context: ExecutionContext & { [called]?: true },
+    readonly context: MarkedContext,
     adapter: HttpServer,
   ) {
     const runtime = (this.runtime = cache.runtime);
     const request = (this.request = context.getArgByIndex<IncomingRequest>(0));
     const { groups } = route.options;
+    context[opened] = this;
     this.response = new HttpResponse(runtime, route.options, adapter, context.getArgByIndex<object>(1));
     this.scope = new CallScope(runtime, this);
     this.marks = new ResponseMarks(request, this.response);

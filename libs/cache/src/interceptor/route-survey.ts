@@ -13,6 +13,7 @@ import { inspectProvider } from '../integrations/inspect-provider.js';
 import { clsStoreReader } from '../integrations/nestjs-cls.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
 import { handlerOf } from './path-key.js';
+import { callRestorer } from './route-call.js';
 import type { Route } from './route.js';
 
 type Wrapper = ReturnType<DiscoveryService['getControllers']>[number];
@@ -84,6 +85,7 @@ export class RouteSurvey {
     const { application } = this;
     const own = [controller, handler]
       .flatMap(interceptorsOn)
+      .filter((step) => step !== callRestorer)
       .map((step) => host?.injectables.get(step as never) ?? step);
     return [...application.getGlobalInterceptors(), ...application.getGlobalRequestInterceptors(), ...own];
   }
