@@ -185,7 +185,7 @@ export class RouteCall {
           if (error.because === 'ended' && !isOwn && mayLookAgain && !this.hasEnded)
             return this.serve(key, method, parameters, false);
           this.noteUnshared(error.because);
-          return isOwn && this.load?.hasCalled === true ? this.unwrap(error.result) : callItself();
+          return isOwn && this.load?.hasResult === true ? this.unwrap(error.result) : callItself();
         }
         if (!isErrorOfAnother(error, this)) return rejectAsHttp(ownErrorOf(error));
         return hasClientLeft(this.request, this.response.given) && !this.hasEnded
@@ -210,6 +210,8 @@ export class RouteCall {
       // A later interceptor may turn any other error into 403 or 404.
       mayHide: route.hasLaterInterceptors ? isHttpFault : isServerFault,
       ignoresSignal: true,
+      // While it waited for a stream, a request would miss the values that it emits.
+      joinsNoLoad: route.isStreaming,
       request,
       since: arrivalOf(runtime, request),
       inputsSince: this.startedAt,

@@ -17,7 +17,7 @@ import { compareVersions } from '../core/version.js';
 import { decide } from './approval.js';
 import { declaredCacheControl } from './declared-headers.js';
 import { hasClientLeft, nodeRequestOf } from './node-request.js';
-import { onlyValueOf } from './only-value.js';
+import { onlyValueOf, overflow } from './only-value.js';
 import { isPartOfRequest, noteMiss } from './request-key.js';
 import { RequestState } from './request-state.js';
 import { ResponseChanges } from './response-changes.js';
@@ -46,8 +46,8 @@ export function ownErrorOf(error: unknown): unknown {
 /** The calls of one request's method on behalf of the cache. There are several if a write outdates a result. */
 export class RouteLoad {
   readonly approval: Approval = { waiting: [] };
-  /** Whether the latest load has reached the method. */
-  hasCalled = false;
+  /** Whether the latest load has a result that its own request can use. */
+  hasResult = false;
   private readonly running = new Subscription();
   private readonly changes: ResponseChanges;
   private readonly state: RequestState;
@@ -113,8 +113,8 @@ export class RouteLoad {
     const unshareable = (because: UnshareableReason, result?: unknown): Error =>
       new UnshareableResponse(because, nodeRequestOf(request), result, response.status);
     // A step that has ended may have taken back what it provided for the method, such as a connection.
-    this.hasCalled = !this.call.hasEnded;
-    if (!this.hasCalled) throw unshareable('ended');
+    this.hasResult = false;
+    if (this.call.hasEnded) throw unshareable('ended');
     noteMiss(runtime, route, request, this.key);
     inheritSources(runtime, scope.sources);
     currentLoad()?.inheritTtl(scope.inheritedTtlMs);
@@ -122,6 +122,8 @@ export class RouteLoad {
     currentLoad()?.groups.push(...scope.groups);
     const returned: unknown = await this.method(this.prepareCall());
     const result = isObservable(returned) ? await onlyValueOf(returned, this.running) : returned;
+    this.hasResult = result !== overflow;
+    route.isStreaming = result === overflow || isObservable(result);
     const because = this.reasonInResult(result) ?? this.reasonInResponse() ?? this.reasonInEffects();
     if (because !== undefined) throw unshareable(because, result);
     const loaded = { ...loadedFrom(result), approval: this.approval, headers: this.changes.headers() };
@@ -144,7 +146,7 @@ export class RouteLoad {
     const { runtime, route, request } = this.call;
     if (this.hasEnded) return 'ended';
     if (request.method === 'HEAD' && isEmpty(result)) return 'head';
-    if (!isObservable(result)) return undefined;
+    if (!route.isStreaming) return undefined;
     runtime.advice.streamingHandler(route.name);
     return 'body';
   }

@@ -126,6 +126,7 @@ export class RouteSurvey {
         .map(({ index }) => index),
       hasOtherInterceptors: !interceptors.every(isCache),
       hasLaterInterceptors: !interceptors.slice(interceptors.findIndex(isCache) + 1).every(isCache),
+      isStreaming: false,
       asyncStores: () => this.readers().map(([name, read]) => [name, inspectProvider(read, undefined)]),
     };
   }

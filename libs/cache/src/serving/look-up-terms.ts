@@ -40,6 +40,8 @@ export interface LookUp extends DatabaseTerms {
    * @internal
    */
   readonly ignoresSignal?: boolean | undefined;
+  /** @internal True if the caller must not wait for another's load. Only the interceptor sets this. */
+  readonly joinsNoLoad?: boolean | undefined;
   /** @internal The Node.js request that the load serves. Only the interceptor sets this. */
   readonly request?: object | undefined;
   /**

@@ -239,7 +239,7 @@ export class ReadThrough implements Reader {
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
     if (request.isUnconfirmed === true) return { decision: { kind: 'bypass' }, detail: request.detail };
     if (request.isUncacheable === true) return { decision: { kind: 'bypass' }, detail: 'uncacheable' };
-    if (!mode.mayJoinLoads() && state.flights.has(key))
+    if ((how.joinsNoLoad === true || !mode.mayJoinLoads()) && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
     if (request.staleJoins >= staleJoinsMax)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
