@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   Controller,
+  ForbiddenException,
   Get,
   Header,
   Module,
@@ -63,7 +64,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       return [`handler ${++calls}`];
     }
     @Get('inner') @UseInterceptors(signing('method')) @Cached() inner() {
-      return [];
+      return [`handler ${++calls}`];
     }
     @Get('explicit') @UseInterceptors(signing('method'), CacheInterceptor) @Cached() explicit() {
       return [`handler ${++calls}`];
@@ -72,7 +73,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       return [`handler ${++calls}`];
     }
     @Get('plain') @Cached({ public: true }) plain() {
-      return [];
+      return [`handler ${++calls}`];
     }
     @Get('unmarked') unmarked() {
       return isCalledThroughInterceptors();
@@ -118,29 +119,44 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       ['a singleton controller', Scope.DEFAULT, Scope.DEFAULT],
       ['a request-scoped controller', Scope.REQUEST, Scope.DEFAULT],
       ['a request-scoped global interceptor', Scope.DEFAULT, Scope.REQUEST],
-    ])(
-      'runs the cache after global interceptors and before controller and handler interceptors, with %s',
-      async (_, scope, globalScope) => {
-        const global = signing('global');
-        const providers = [{ provide: APP_INTERCEPTOR, scope: globalScope, useFactory: () => global }];
-        const controllers = [shopController({ scope, interceptors: [signing('class')] })];
-        const get = await start({ controllers, providers });
+    ])('runs global, controller and handler interceptors on a hit, with %s', async (_, scope, globalScope) => {
+      const global = signing('global');
+      const providers = [{ provide: APP_INTERCEPTOR, scope: globalScope, useFactory: () => global }];
+      const controllers = [shopController({ scope, interceptors: [signing('class')] })];
+      const get = await start({ controllers, providers });
 
-        await get('inner');
+      await get('inner');
 
-        expect(await get('inner')).toEqual(['method 1', 'class 1', 'global 2']);
-      },
-    );
+      expect(await get('inner')).toEqual(['handler 1', 'method 2', 'class 2', 'global 2']);
+    });
 
-    it("runs the cache before a handler's interceptors when the controller has no interceptors", async () => {
-      const get = await start({ controllers: [shopController()] });
+    it.each(['handler', 'controller', 'application'])('lets an interceptor of the %s reject a hit', async (place) => {
+      let [isAllowed, calls] = [true, 0];
+      const check: NestInterceptor = {
+        intercept: (_, next) => (isAllowed ? next.handle() : Promise.reject(new ForbiddenException())),
+      };
+      const on = (target: string) => (target === place ? [check] : []);
+      @Controller()
+      @UseInterceptors(...on('controller'))
+      class Checked {
+        @Get('toys') @UseInterceptors(...on('handler')) @Cached() toys() {
+          return ++calls;
+        }
+      }
+      const providers = on('application').map((useValue) => ({ provide: APP_INTERCEPTOR, useValue }));
+      const get = await start({ controllers: [Checked], providers });
+      expect([await get('toys'), await get('toys')]).toEqual([1, 1]);
 
-      expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
+      isAllowed = false;
+      expect(await get('toys')).toMatchObject({ statusCode: 403 });
+
+      isAllowed = true;
+      expect(await get('toys')).toBe(1);
     });
 
     it.each<[string, string, string[], unknown]>([
-      ['a route', 'inner', [], ['method 1']],
-      ["a route with its controller's interceptor", 'inner', ['class'], ['method 1', 'class 1']],
+      ['a route', 'inner', [], ['handler 2', 'method 2']],
+      ["a route with its controller's interceptor", 'inner', ['class'], ['handler 2', 'method 2', 'class 2']],
       ['a public route', 'open', [], ['handler 2', 'method 2']],
       ["a public route with its controller's interceptor", 'open', ['class'], ['handler 2', 'method 2', 'class 2']],
     ])('caches %s whose method was called through a proxy before listen()', async (_, path, names, expected) => {
@@ -223,7 +239,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
           },
         );
 
-        it('keeps an interceptor, and caches its output', async () => {
+        it('keeps an interceptor, and runs it on a hit', async () => {
           const Shop = shopController();
           const { get } = await startChanging(Shop, moment, () =>
             decorate(Shop.prototype, 'marked', UseInterceptors(signing('added'))),
@@ -231,26 +247,23 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
 
           await get('marked');
 
-          expect((await get('marked')).body).toEqual(['handler 1', 'added 1']);
+          expect((await get('marked')).body).toEqual(['handler 1', 'added 2']);
         });
 
         it.each(['prototype', 'instance'])(
-          'never skips an interceptor of a public route that is added on the %s, and warns if that costs the hits',
+          'caches a public route whose interceptor is added on the %s, and runs that interceptor on a hit',
           async (place) => {
             const Shop = shopController();
             const { get, warnings } = await startChanging(Shop, moment, (instance) => {
               for (const path of ['open', 'plain'])
                 decorate(place === 'instance' ? instance : Shop.prototype, path, UseInterceptors(signing(path)));
             });
-            const isCached = moments.indexOf(moment) < 2 && !(isInstrumented && place === 'instance');
 
             for (const path of ['open', 'plain']) {
               await get(path);
-              expect(await get(path)).toMatchObject({ isHit: isCached, body: expect.arrayContaining([`${path} 2`]) });
-              expect(warnings.filter((line) => line.startsWith(`Shop.${path} is not cached`))).toHaveLength(
-                isCached ? 0 : 1,
-              );
+              expect(await get(path)).toMatchObject({ isHit: true, body: expect.arrayContaining([`${path} 2`]) });
             }
+            expect(warnings).toEqual([]);
           },
         );
 
@@ -265,7 +278,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
 
           expect([await get('marked'), await get('inner')]).toMatchObject([
             { isHit: true },
-            { isHit: true, body: ['added 1', 'method 1'] },
+            { isHit: true, body: [expect.stringContaining('handler'), 'added 2', 'method 2'] },
           ]);
         });
       });
@@ -292,7 +305,10 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       Object.freeze(Reflect.getMetadata(INTERCEPTORS_METADATA, Shop.prototype.inner));
       const get = await start({ controllers: [Shop] });
 
-      expect([await get('inner'), await get('inner')]).toEqual([['method 1'], ['method 1']]);
+      expect([await get('inner'), await get('inner')]).toEqual([
+        ['handler 1', 'method 1'],
+        ['handler 1', 'method 2'],
+      ]);
     });
 
     it.each<[string, NestInterceptor[]]>([
@@ -322,7 +338,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       },
     );
 
-    it('keeps the position of a CacheInterceptor that a handler lists explicitly in @UseInterceptors', async () => {
+    it('caches a route whose handler lists CacheInterceptor explicitly in @UseInterceptors', async () => {
       const get = await start({ controllers: [shopController({ interceptors: [signing('class')] })] });
 
       await get('explicit');

@@ -23,7 +23,8 @@ const price = 'select price from toys where id = 1';
         const value = await bed.read(price);
         return (hasChanged ? await later(response) : undefined) ?? value;
       };
-      const instance = await bed.start({ routes: { price: handler }, ...(platform && { platform }) });
+      const routes = { price: { handler, storeHeaders: ['location'] } };
+      const instance = await bed.start({ routes, ...(platform && { platform }) });
       await Promise.all([instance.warm('price'), instance.warm('price?other')]);
       hasChanged = true;
       instance.advanceClock(5000);
@@ -33,6 +34,7 @@ const price = 'select price from toys where id = 1';
     describe.each(platforms)('on %s', (platform) => {
       it.each<[string, (response: Response) => unknown, object]>([
         ['changes a header', (response) => void response.header('location', '/second'), { location: '/second' }],
+        ['sets another header', (response) => void response.header('x-new', '1'), { 'x-new': '1' }],
         ['throws a 403', () => Promise.reject(new ForbiddenException()), { status: 403 }],
         ['sets the status 403', (response) => void response.status(403), { status: 403 }],
         ['sets a cookie', (response) => void response.header('set-cookie', 'a=b'), { 'set-cookie': 'a=b' }],
@@ -45,60 +47,24 @@ const price = 'select price from toys where id = 1';
         }
       });
 
-      describe('if the fresh response has a header of its caller', () => {
+      it('does not pause a route for other callers if its handler sets a header for some', async () => {
         const browser = { cookie: 'a=b' };
+        const handler: Route['handler'] = ({ headers }, response) => {
+          if (headers['cookie'] !== undefined) response.header('x-renewed', headers['cookie']);
+          return bed.read(price);
+        };
+        const { get, warm, advanceClock } = await bed.start({ platform, routes: { price: { handler, public: true } } });
+        await warm('price');
+        advanceClock(5000);
 
-        /** Caches a public route for an anonymous caller, and ages its entry until the next hit is compared. */
-        async function startRenewing() {
-          const outside = { discount: 0 };
-          const handler: Route['handler'] = async ({ headers }, response) => {
-            response.header('x-renewed', headers['cookie'] ?? 'nothing');
-            return Number(await bed.read(price)) - outside.discount;
-          };
-          const instance = await bed.start({ platform, routes: { price: { handler, public: true } } });
-          await instance.warm('price');
-          instance.advanceClock(5000);
-          return { ...instance, outside };
-        }
+        for (let count = 0; count < 210; count++) await get('price?other', browser);
+        advanceClock(5000);
+        await get('price?other', browser);
 
-        it('finds no mismatch in that header', async () => {
-          const { get, cache } = await startRenewing();
-
-          expect(await get('price', browser)).toMatchObject({ value: 10, isHit: true });
-          expect((await get('price')).headers.get('x-renewed')).toBe('nothing');
-          expect(cache.stats()).toMatchObject({ verified: 1, mismatches: 0 });
-        });
-
-        it('finds a changed body, also during the probation, and stores no such response', async () => {
-          const { get, cache, outside } = await startRenewing();
-
-          outside.discount = 1;
-          expect(await get('price', browser)).toMatchObject({
-            value: 9,
-            cacheStatus: expect.stringContaining('=header'),
-          });
-          expect((await get('price')).headers.get('x-renewed')).toBe('nothing');
-          await get('price', browser);
-          expect(cache.stats().mismatches).toBe(1);
-
-          await get('price');
-          outside.discount = 2;
-          await get('price', browser);
-          expect(cache.stats().mismatches).toBe(2);
-        });
-
-        it('does not pause the route for other callers', async () => {
-          const { get, advanceClock } = await startRenewing();
-
-          for (let count = 0; count < 210; count++) await get('price?other', browser);
-          advanceClock(5000);
-          await get('price?other', browser);
-
-          expect([(await get('price')).isHit, bed.logged(/not cached/)]).toEqual([
-            true,
-            [expect.stringContaining('storeHeaders')],
-          ]);
-        });
+        expect([(await get('price')).isHit, bed.logged(/not cached/)]).toEqual([
+          true,
+          [expect.stringContaining('storeHeaders')],
+        ]);
       });
 
       it('keeps serving an unchanged file from the cache', async () => {

@@ -28,29 +28,26 @@ const price = 'select price from toys where id = 1';
   });
   afterAll(() => server?.dispose());
 
-  it.each(platforms)(
-    'needs no key, response record, poll or further async context while the route is paused, on %s',
-    async (platform) => {
-      const key = jest.fn(() => 'toys/price' as cache.CacheKey);
-      const instance = await bed.start({
-        platform,
-        routes: { price: { key, handler: () => 10 } },
-        prepare: (app) => app.useGlobalInterceptors({ intercept: (_, next) => next.handle() }),
-      });
-      const database = instance.cache.runtime.database as NonNullable<typeof instance.cache.runtime.database>;
-      jest.spyOn(database, 'isPaused').mockReturnValue(true);
-      const barrier = jest.spyOn(database, 'barrier');
-      const getHeaders = jest.spyOn(ServerResponse.prototype, 'getHeaders');
-      const run = jest.spyOn(AsyncLocalStorage.prototype, 'run');
+  it.each(platforms)('needs no key, response record or poll while the route is paused, on %s', async (platform) => {
+    const key = jest.fn(() => 'toys/price' as cache.CacheKey);
+    const instance = await bed.start({
+      platform,
+      routes: { price: { key, handler: () => 10 } },
+      prepare: (app) => app.useGlobalInterceptors({ intercept: (_, next) => next.handle() }),
+    });
+    const database = instance.cache.runtime.database as NonNullable<typeof instance.cache.runtime.database>;
+    jest.spyOn(database, 'isPaused').mockReturnValue(true);
+    const barrier = jest.spyOn(database, 'barrier');
+    const getHeaders = jest.spyOn(ServerResponse.prototype, 'getHeaders');
+    const run = jest.spyOn(AsyncLocalStorage.prototype, 'run');
 
-      const { value, cacheStatus } = await instance.get('price');
+    const { value, cacheStatus } = await instance.get('price');
 
-      expect([value, cacheStatus]).toEqual([10, 'cache; fwd=bypass; detail=paused']);
-      expect([key, barrier, getHeaders].map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0]);
-      // Every request runs in the one context that tracks its queries.
-      expect(new Set(run.mock.contexts).size).toBe(1);
-    },
-  );
+    expect([value, cacheStatus]).toEqual([10, 'cache; fwd=bypass; detail=paused']);
+    expect([key, barrier, getHeaders].map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0]);
+    // One context tracks the request's queries, and the other leads from the interceptor to the method.
+    expect(new Set(run.mock.contexts).size).toBe(2);
+  });
 
   it('inherits the ttlMs of a wrap, which does not permit the route itself to read the clock', async () => {
     const rate = (): Promise<number> => instance.cache.wrap('rates/eur', () => 1, { keep: { ttlMs: 30_000 } });
@@ -63,10 +60,11 @@ const price = 'select price from toys where id = 1';
     expect((await instance.get('clock')).cacheStatus).toContain('detail=uncacheable');
   });
 
-  it('does not store the headers of a stale response with the entry that its background load produces', async () => {
+  it('reloads an expired entry after its poll, while others receive the old one, and stores no header', async () => {
     let held = Promise.resolve();
     let release = (): void => undefined;
-    const handler = () => held.then(() => bed.read(price));
+    let loads = 0;
+    const handler = () => (loads++, held.then(() => bed.read(price)));
     let origin = (): Promise<string> => Promise.resolve('');
     const instance = await bed.start({
       routes: { price: { handler, ttlMs: 60_000, staleWhileRevalidateMs: 600_000 } },
@@ -77,14 +75,16 @@ const price = 'select price from toys where id = 1';
     held = new Promise((resolve) => (release = resolve));
     const url = `${await origin()}/price`;
 
-    // The lookup of a HEAD request waits for a poll, so its background load starts asynchronously.
-    const stale = await fetch(url, { method: 'HEAD' });
-    await instance.get('price');
+    // The lookup of a HEAD request waits for a poll, so its load starts asynchronously.
+    const reloading = fetch(url, { method: 'HEAD' });
+    await until(() => loads === 2);
+    const stale = await instance.get('price');
     release();
-    await until(async () => /hit; ttl=[1-9]/.test((await instance.get('price')).cacheStatus));
 
-    expect(stale.headers.get('cache-status')).toContain('hit; ttl=-');
+    expect((await reloading).headers.get('cache-status')).toContain('fwd=stale');
+    expect(stale.cacheStatus).toContain('hit; ttl=-');
+    expect((await instance.get('price')).cacheStatus).toMatch(/hit; ttl=[1-9]/);
     const entries = [...instance.cache.runtime.state.values.entries()];
-    expect(entries.map(([, entry]) => entry.kind === 'value' && entry.value.response)).toEqual([undefined]);
+    expect(entries.map(([, entry]) => entry.kind === 'value' && entry.value.headers)).toEqual([undefined]);
   });
 });

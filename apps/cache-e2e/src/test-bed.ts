@@ -250,7 +250,8 @@ export class TestBed {
       Object.defineProperty(Shop.prototype, name, descriptor);
       Req()(Shop.prototype, name, 0);
       Res({ passthrough: true })(Shop.prototype, name, 1);
-      this.build.Cached({ inputs: () => null, ...options })(Shop.prototype, name, descriptor);
+      // These handlers read only headers, and rows that a guard has loaded.
+      this.build.Cached({ inputs: () => [], ...options })(Shop.prototype, name, descriptor);
       Get(name)(Shop.prototype, name, descriptor);
     }
     Controller()(Shop);

@@ -30,21 +30,14 @@ export const barrierScenarios: readonly Scenario[] = [
     bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
   },
   {
-    title: "a write precedes a hit on Fastify's fast path",
+    title: 'a write precedes a hit on a path that the cache does not recognize on arrival',
     async run(bed) {
       const instance = await bed.start({ platform: 'fastify' });
-      // The cache does not recognize a percent-encoded path when the request arrives. The test therefore relies on the
-      // Fastify hook alone to wait until the cache has polled the database for writes.
+      // No poll precedes the guards for a percent-encoded path, so the lookup itself must wait for one.
       for (const value of prices)
         await expectFreshAfter(instance, 'pric%65', () => bed.read(`update toys set price = ${value}`), value);
     },
-    bugs: [
-      [
-        'fast-path/fastify-fast-path.js',
-        'runtime.mode.confirm(nodeRequestOf(request), route.options.maxStalenessMs)',
-        'true',
-      ],
-    ],
+    bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
   },
   {
     title: 'get is called, which cannot wait for a poll',

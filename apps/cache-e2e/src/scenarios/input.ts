@@ -42,7 +42,7 @@ export const inputScenarios: readonly Scenario[] = [
         await expectOwnResponses(instance, 'shared?language', 'accept-language');
       }
     },
-    bugs: [['interceptor/request-key.js', 'headers === undefined ? base', 'true ? base']],
+    bugs: [['interceptor/request-key.js', 'headers === undefined ? resource', 'true ? resource']],
   },
   {
     title: 'a guard reads a header and deletes it',
@@ -159,7 +159,6 @@ export const inputScenarios: readonly Scenario[] = [
     bugs: [
       ['postgres/followed-routes.js', 'now >= origin.checkAt', 'false'],
       ['postgres/followed-routes.js', '|| isOnProbation(origin)', ''],
-      ['fast-path/hit.js', 'runtime.mode.isCheckDue(entry, now)', 'false'],
     ],
   },
   {

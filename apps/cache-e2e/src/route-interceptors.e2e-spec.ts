@@ -18,6 +18,7 @@ import {
   catchError,
   concat,
   EMPTY,
+  filter,
   first,
   from,
   identity,
@@ -26,7 +27,6 @@ import {
   map,
   Observable,
   of,
-  range,
   retry,
   Subject,
   take,
@@ -82,14 +82,16 @@ function toys({
   @Controller({ path: 'toys', scope })
   @UseInterceptors(...onClass)
   class Toys {
-    @Get(':name') @UseInterceptors(...onMethod) @Cached({ public: true, ...options }) find(@Req() request: never) {
+    @Get(':name') @UseInterceptors(...onMethod) @Cached({ public: true, inputs: () => [], ...options }) find(
+      @Req() request: never,
+    ) {
       return handler(request);
     }
   }
   return Toys;
 }
 
-(hasPostgres ? describe : describe.skip)('the interceptors of a public route with automatic binding', () => {
+(hasPostgres ? describe : describe.skip)('the interceptors of a route whose cache follows PostgreSQL', () => {
   let bed: TestBed;
   withTestBed((opened) => (bed = opened));
 
@@ -120,6 +122,7 @@ function toys({
     it.each<[string, Parameters<typeof toys>[0]]>([
       ['the controller', {}],
       ['the handler', { onClass: [], onMethod: [ByRole] }],
+      ['a controller that binds the cache before them', { onClass: [CacheInterceptor, ByRole] }],
       ['a request-scoped controller', { scope: Scope.REQUEST }],
       ['a route with a key', { options: { key: () => 'toys/tux', tables: [] } }],
     ])('run on hits if they belong to %s, in each application', async (_, setup) => {
@@ -152,23 +155,6 @@ function toys({
       expect(await Promise.all([shop.get('guest'), shop.get()])).toEqual(['{}', '{"cost":4}']);
     });
 
-    it('are skipped on hits after an explicit binding', async () => {
-      const { get, warm } = await start([toys({ onClass: [CacheInterceptor, ByRole] })]);
-
-      await warm();
-
-      expect(await get('guest')).toBe('{"cost":4} hit');
-    });
-
-    it('leave the fast path to a route that has none', async () => {
-      const controller = toys({ onClass: [], options: { fastPath: true } });
-      const { warm, cache } = await start([controller]);
-
-      await warm();
-
-      expect([cache.runtime.routesCachedInnermost.size, cache.runtime.routesBehindInterceptors.size]).toEqual([1, 0]);
-    });
-
     it.each(['a group before', 'a group after', 'a key', 'a table'])('make the entry depend on %s', async (input) => {
       let version = 1;
       const naming: NestInterceptor = {
@@ -190,7 +176,7 @@ function toys({
       expect(await shop.get()).toBe('2');
     });
 
-    it('prevent caching behind a global interceptor if they leave a value on the request', async () => {
+    it('may leave a value on the request that the option inputs returns', async () => {
       const counting: NestInterceptor = {
         intercept(context, next) {
           const request = context.switchToHttp().getRequest();
@@ -198,11 +184,12 @@ function toys({
           return next.handle();
         },
       };
-      const controller = toys({ onClass: [counting], handler: ({ total }) => total });
-      const { get, warnings } = await start([controller], [{ intercept: (_, next) => next.handle() }]);
+      const options = { inputs: (request: object) => (request as Request).total };
+      const controller = toys({ onClass: [counting], options, handler: ({ total }) => total });
+      const { get, warm, warnings } = await start([controller], [{ intercept: (_, next) => next.handle() }]);
+      await warm();
 
-      expect([await get(), await get('guest')]).toEqual(['2', '1']);
-      expect(warnings).toEqual([expect.stringContaining('request.total')]);
+      expect([await get('guest'), await get('guest'), await get(), warnings]).toEqual(['1', '1 hit', '2 hit', []]);
     });
 
     it.each<[string, library.CachedOptions, Parameters<library.CoherentCache['invalidate']>[0]]>([
@@ -250,7 +237,6 @@ function toys({
       ['completes later', concat(of(1), timer(1).pipe(ignoreElements())), identity, '[1]'],
       ['stays open', new BehaviorSubject(1), first(), '[1]'],
       ['is endless', interval(1), take(3), '[0,1,2]'],
-      ['is synchronous and long', range(0, 1e6), take(3), '[0,1,2]'],
       ['fails after a value', concat(of(1), forbidden), catchError(() => of(0)), '[1,0]'],
       ['fails later', concat(of(1), timer(1), forbidden), identity, '403'],
       ['has versions', of(library.versioned(1, undefined), library.versioned(2, undefined)), identity, '[1,2]'],
@@ -265,9 +251,21 @@ function toys({
 
       expect([bodies, open]).toEqual([Array(4).fill(expected), 0]);
       expect(emitted).toBeLessThanOrEqual(4 * 3);
-      expect(warnings).toEqual([
-        expect.stringMatching(/observable.*@UseInterceptors\(CacheInterceptor, .*safe only if/),
-      ]);
+      expect(warnings).toEqual([expect.stringContaining('did not emit one value')]);
+    });
+
+    it.each<[string, number, Operator]>([
+      ['end early', 1e6, take(3)],
+      ['read to its end', 20_000, filter((value) => Number(value) < 3)],
+    ])('receive a long synchronous observable that they %s from its start', async (_, length, operator) => {
+      let emitted = 0;
+      function* numbers() {
+        for (let value = 0; value < length; value++) yield (emitted++, value);
+      }
+      const { get } = await start([toys({ onClass: [collecting(operator)], handler: () => from(numbers()) })]);
+
+      expect([await get(), await get()]).toEqual(['[0,1,2]', '[0,1,2]']);
+      expect(emitted).toBeLessThan(100_000);
     });
 
     it('do not wait for one another after a stream, until the handler returns one value again', async () => {
@@ -284,7 +282,7 @@ function toys({
 
       const [body, other] = await responses;
       expect([body, await other.text()]).toEqual(['[3]', '[3]']);
-      expect(other.headers.get('cache-status')).toContain('fwd=bypass');
+      expect([subscriptions, cache.stats().collapsed]).toEqual([2, 0]);
       values = of(4);
       await warm();
     });
@@ -315,8 +313,7 @@ function toys({
           [toys({ onClass: isGlobal ? [ByRole] : paging, handler })],
           isGlobal ? paging : [],
         );
-        // On NodeAdapter, the cache assumes that later code reads the request, so the route's own interceptor counts too.
-        if (isGlobal || platform !== 'node') await warm();
+        await warm();
 
         expect([await get('admin', 'toys/all'), await get('admin', 'toys/all')]).toEqual(['3', '3']);
         expect(warnings).toEqual([expect.stringContaining('request.paging.total')]);
@@ -369,32 +366,35 @@ function toys({
       expect([await get(), await warm().then(() => get())]).toEqual(['404', '404 hit']);
     });
 
-    it("may continue one request in another's async context", async () => {
-      const queue: (() => void)[] = [];
-      const inPairs: NestInterceptor = {
-        intercept: (_, next) =>
-          new Observable((subscriber) => {
-            if (queue.push(() => next.handle().subscribe(subscriber)) === 2) for (const run of queue.splice(0)) run();
-          }),
-      };
-      const { get } = await start([toys({ onClass: [inPairs], handler: ({ params }) => params.name })]);
-      const readBoth = () => Promise.all([get('admin', 'toys/tux'), get('admin', 'toys/fox')]);
+    it.each<library.CachedOptions>([{}, { key: ({ name }) => `toys/${name}`, ignoreHeaders: ['*'] }])(
+      "may continue one request in another's async context, with %j",
+      async (options) => {
+        const queue: (() => void)[] = [];
+        const inPairs: NestInterceptor = {
+          intercept: (_, next) =>
+            new Observable((subscriber) => {
+              if (queue.push(() => next.handle().subscribe(subscriber)) === 2) for (const run of queue.splice(0)) run();
+            }),
+        };
+        const { get, cache } = await start([
+          toys({ onClass: [inPairs], options, handler: ({ params }) => params.name }),
+        ]);
+        const readBoth = () => Promise.all([get('admin', 'toys/tux'), get('admin', 'toys/fox')]);
 
-      expect([...(await readBoth()), ...(await readBoth())]).toEqual(['tux', 'fox', 'tux hit', 'fox hit']);
-    });
+        expect([...(await readBoth()), ...(await readBoth())]).toEqual(['tux', 'fox', 'tux hit', 'fox hit']);
+        cache.invalidate('toys/tux');
+        expect(await readBoth()).toEqual(['tux', 'fox hit']);
+      },
+    );
 
     it.each<[string, Parameters<typeof toys>[0]]>([
       ['has private state', { handler: () => ({ cost: new WeakMap() }) }],
       ['"request.total" changed', { handler: (request) => ({ cost: (request.total = 4) }) }],
-      ['staleWhileRevalidateMs has no effect', { options: { staleWhileRevalidateMs: 1_000 } }],
-    ])('are named in the warning "%s"', async (problem, setup) => {
+    ])('receive an uncached result after the one warning "%s"', async (problem, setup) => {
       const { get, warnings } = await start([toys(setup)]);
 
-      await get();
-      await get();
-
+      expect([await get('guest'), await get('guest')]).toEqual(['{}', '{}']);
       expect(warnings).toEqual([expect.stringContaining(problem)]);
-      expect(warnings[0]).toContain('@UseInterceptors(CacheInterceptor, ByRole), which is safe only if');
     });
   });
 });
