@@ -27,7 +27,8 @@ export function cachedMethod<H extends Handler>(handler: H, options: object, own
       if (call?.route.options !== options) return Reflect.apply(target, self, given);
       const method: Method = (parameters) => learnForm(form, Reflect.apply(target, self, parameters));
       // Nest itself accepts any form, but a wrapper may not.
-      const isWrapped = Reflect.get(owner, name) !== proxy || Object.hasOwn(Object(self) as object, name);
+      const isWrapped =
+        Reflect.get(owner, name) !== proxy || self === undefined || Object.hasOwn(Object(self) as object, name);
       const isSynchronous = !form.isPromise && !form.isObservable;
       const key = call.keyFor(given, { isWrapped, mustNotWait: isWrapped && isSynchronous });
       if (key !== undefined) return inForm(form, () => call.serve(key, method, given));
