@@ -251,19 +251,21 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
         });
 
         it.each(['prototype', 'instance'])(
-          'caches a public route whose interceptor is added on the %s, and runs that interceptor on a hit',
+          'never skips an interceptor that is added on the %s, and warns if that costs the hits',
           async (place) => {
             const Shop = shopController();
             const { get, warnings } = await startChanging(Shop, moment, (instance) => {
               for (const path of ['open', 'plain'])
                 decorate(place === 'instance' ? instance : Shop.prototype, path, UseInterceptors(signing(path)));
             });
+            // The tracer's proxy then has its own list of interceptors before the cache is bound.
+            const isCached = !(isInstrumented && place === 'instance' && moments.indexOf(moment) < 2);
 
             for (const path of ['open', 'plain']) {
               await get(path);
-              expect(await get(path)).toMatchObject({ isHit: true, body: expect.arrayContaining([`${path} 2`]) });
+              expect(await get(path)).toMatchObject({ isHit: isCached, body: expect.arrayContaining([`${path} 2`]) });
             }
-            expect(warnings).toEqual([]);
+            expect(warnings).toEqual(isCached ? [] : Array(2).fill(expect.stringContaining('Add @UseInterceptors')));
           },
         );
 

@@ -10,7 +10,7 @@ import { pathCollection } from '../interceptor/path-key.js';
 import { unignoredProviders } from '../interceptor/request-key.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { bindingAdvice } from './binding-advice.js';
-import { isCache, RouteSurvey, type CachedMethod } from '../interceptor/route-survey.js';
+import { isCache, RouteSurvey, type CachedMethod, type ControllerMethod } from '../interceptor/route-survey.js';
 
 const logger = new Logger('CoherentCache');
 const cacheableMethods: readonly RequestMethod[] = [RequestMethod.GET, RequestMethod.HEAD, RequestMethod.ALL];
@@ -83,7 +83,8 @@ export class RouteAdvice implements OnModuleInit {
   private warnOfBindings(): void {
     for (const route of this.survey.methods()) {
       const method = Reflect.getMetadata(METHOD_METADATA, route.handler) as RequestMethod;
-      const warning = cacheableMethods.includes(method) && bindingAdvice(route, this.survey.interceptorsOf(route));
+      if (!cacheableMethods.includes(method)) continue;
+      const warning = bindingAdvice(route, this.survey.interceptorsOf({ ...route, handler: routedHandlerOf(route) }));
       if (warning) logger.warn(warning);
     }
   }
@@ -102,4 +103,12 @@ export class RouteAdvice implements OnModuleInit {
       return isUseless ? `${prototype?.constructor.name}.${name}` : [];
     });
   }
+}
+
+/** Nest reads a handler from the instance, where a tracer's proxy can have its own list of interceptors. */
+function routedHandlerOf({ host, controller, methodName, handler }: ControllerMethod): object {
+  return inspectProvider(() => {
+    const routed = Reflect.get(host?.controllers.get(controller as never)?.instance as object, methodName) as object;
+    return Reflect.hasMetadata(cachedMetadata, routed) ? routed : handler;
+  }, handler);
 }
