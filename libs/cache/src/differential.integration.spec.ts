@@ -6,20 +6,17 @@ import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/i
 import { keyOf, startApplication, type Blueprint } from '../test/differential/application.js';
 import { Browser, type Page } from '../test/differential/browser.js';
 import { withoutCache, type Source } from '../test/differential/modes.js';
-import { isChangedOutside, scenariosFor, stepsFor } from '../test/differential/scenarios.js';
+import { scenariosFor, stepsFor } from '../test/differential/scenarios.js';
 import { outside } from '../test/differential/variations.js';
 import { Prng } from './testing/simulation/prng.js';
 
 const seed = Number(process.env['CACHE_DIFFERENTIAL_SEED'] ?? 1);
 
-/**
- * Removes what may differ: the headers of the connection and the cache's own. If the body can change outside the cache,
- * the ETag and the 304 must be the framework's too.
- */
-function comparable({ status, headers, body, isRevalidated }: Page, plain: Page, isStrict: boolean): object {
-  const { date: _date, age: _age, 'cache-status': _status, etag, 'cache-control': cacheControl, ...others } = headers;
+/** Removes what may differ: the headers of the connection and the cache's own. */
+function comparable({ status, headers, body, isRevalidated }: Page, plain: Page): object {
+  const { date: _date, age: _age, 'cache-status': _status, 'cache-control': cacheControl, ...others } = headers;
   const isDefault = plain.headers['cache-control'] === undefined && /^(private, )?no-cache$/.test(cacheControl ?? '');
-  return { status, body, ...others, ...(!isDefault && { cacheControl }), ...(isStrict && { etag, isRevalidated }) };
+  return { status, body, isRevalidated, ...others, ...(!isDefault && { cacheControl }) };
 }
 
 /** Sends the same requests and writes to the application with and without a cache. Returns the number of hits. */
@@ -33,24 +30,20 @@ async function compare(blueprint: Blueprint, source: Source, prng: Prng): Promis
   let hits = 0;
   try {
     for (const route of blueprint.routes) {
-      const isStrict = isChangedOutside(blueprint, route);
-      for (const [step, { changesBanner, writes, visit, isDoubled }] of stepsFor(blueprint, route, prng).entries()) {
+      for (const [step, { changesBanner, writes, visit, double }] of stepsFor(route, prng).entries()) {
         if (changesBanner) outside.banner += 1;
         if (writes)
           await Promise.all([plainSource.write(keyOf(route), plainApp), source.write(keyOf(route), cachedApp)]);
-        const visits = isDoubled ? [visit, visit] : [visit];
+        const visits = double ? [visit, double] : [visit];
 
         const [expected, pages] = await Promise.all([
-          plain.visit(visit),
+          Promise.all(visits.map((each) => plain.visit(each))),
           Promise.all(visits.map((each) => cached.visit(each))),
         ]);
 
-        const where = { surrounding: blueprint.surrounding, route, step, visit };
-        for (const page of pages)
-          expect({ where, page: comparable(page, expected, isStrict) }).toEqual({
-            where,
-            page: comparable(expected, expected, isStrict),
-          });
+        const where = { surrounding: blueprint.surrounding, route, step, visits };
+        const shown = (all: Page[]) => all.map((page, offset) => comparable(page, expected[offset] as Page));
+        expect({ where, pages: shown(pages) }).toEqual({ where, pages: shown(expected) });
         hits += pages.filter(({ headers }) => headers['cache-status']?.includes('; hit')).length;
       }
     }
@@ -70,14 +63,14 @@ beforeAll(async () => {
 afterAll(() => server?.dispose());
 
 describe.each(['Express', 'Fastify'] as const)('an application on %s', (platform) => {
-  for (const { fastPath, mode, open, blueprints, stepSeed } of scenariosFor(platform, seed)) {
+  for (const { mode, open, blueprints, stepSeed } of scenariosFor(platform, seed)) {
     (mode !== 'followPostgres' || hasPostgres ? it : it.skip)(
-      `sends the same responses with and without the cache, in the mode ${mode} with fastPath: ${fastPath}`,
+      `sends the same responses with and without the cache, in the mode ${mode}`,
       async () => {
         const steps = new Prng(stepSeed);
         try {
           for (const blueprint of blueprints)
-            expect(await compare(blueprint, await open({ fastPath }, server?.url ?? ''), steps)).toBeGreaterThan(0);
+            expect(await compare(blueprint, await open(server?.url ?? ''), steps)).toBeGreaterThan(0);
         } catch (error) {
           const replay = `CACHE_DIFFERENTIAL_SEED=${seed} npx jest libs/cache/src/differential.integration.spec.ts`;
           throw new Error(`Seed ${seed}: ${String(error)}\nReplay: ${replay}`, { cause: error });

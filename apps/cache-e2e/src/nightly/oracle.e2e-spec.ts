@@ -34,14 +34,28 @@ const rules: { rule: string; mode: string; bug: PlantedBug; violation: string }[
   {
     rule: 'a route serves only what it produced',
     mode: 'default',
-    bug: ['interceptor/route-identity.js', 'return routeVariantOf(key, number);', 'return routeVariantOf(key, 0);'],
+    bug: ['module/route-survey.js', 'number: ++routeCount', 'number: 0'],
     violation: '[foreign value] a route with key and a route with key',
   },
   {
-    rule: 'a hit skips only what is written below @Cached',
+    rule: 'the key includes the arguments',
     mode: 'default',
-    bug: ['interceptor/cache.interceptor.js', 'if (isWrapped(call))', 'if (false)'],
-    violation: '[skipped check] a wrapped route',
+    bug: ['interceptor/request-key.js', 'isDetermined ? [] : call.parameters', '[]'],
+    violation: '[foreign value] a route with an argument from an ignored header',
+  },
+  {
+    rule: 'a hit skips only the method',
+    mode: 'default',
+    bug: [
+      'interceptor/cache.interceptor.js',
+      'const outer = currentCall();',
+      `const outer = currentCall();
+      const { url } = context.getArgByIndex(0);
+      const pipelines = (this.pipelines ??= new Map());
+      next = pipelines.get(url) ?? next;
+      pipelines.set(url, next);`,
+    ],
+    violation: '[skipped check] a route with a later interceptor',
   },
   {
     rule: 'an entry depends on the keys that its load read',

@@ -2,5 +2,5 @@ import { expect, it } from '@jest/globals';
 import { cacheDifferences } from './cache-comparison.js';
 
 it('the cache has the same responses and hits as in the previous release', async () => {
-  expect(await cacheDifferences({ seed: 1, fastPaths: [true] })).toEqual([]);
+  expect(await cacheDifferences(1)).toEqual([]);
 }, 600_000);

@@ -12,13 +12,6 @@ const scratch = fileURLToPath(new URL('../../../../node_modules/.cache', import.
 
 type Properties = Readonly<Record<string, unknown>>;
 
-/** Selects among the applications of the differential test. */
-interface Selection {
-  readonly seed: number;
-  /** The values of the `fastPath` option. */
-  readonly fastPaths: readonly boolean[];
-}
-
 /** An element of the output of `libs/cache/test/releases/record.ts`. */
 interface Observation {
   readonly where: Properties;
@@ -26,10 +19,10 @@ interface Observation {
 }
 
 /**
- * Runs the manual's examples and the selected applications on the previous release and on the current build, and
+ * Runs the manual's examples and the seed's generated applications on the previous release and on the current build, and
  * describes each difference.
  */
-export async function cacheDifferences(selection: Selection): Promise<string[]> {
+export async function cacheDifferences(seed: number): Promise<string[]> {
   await mkdir(scratch, { recursive: true });
   const current = await mkdtemp(join(scratch, 'cache-tests-'));
   const release = await EarlierRelease.install(previousRelease, []);
@@ -37,9 +30,9 @@ export async function cacheDifferences(selection: Selection): Promise<string[]> 
     const previous = release.fileOf('cache-tests', '');
     await node(compiler, current, previous);
     const runs = [
-      record(previous, selection, 'cached'),
-      record(current, selection, 'cached'),
-      record(current, selection, 'uncached'),
+      record(previous, seed, 'cached'),
+      record(current, seed, 'cached'),
+      record(current, seed, 'uncached'),
     ] as const;
     await Promise.allSettled(runs);
     const [before, now, uncached] = await Promise.all(runs);
@@ -53,13 +46,11 @@ async function node(...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { maxBuffer: 1e8, timeout: 500_000 })).stdout;
 }
 
-async function record(folder: string, selection: Selection, caching: 'cached' | 'uncached'): Promise<Observation[]> {
+async function record(folder: string, seed: number, caching: 'cached' | 'uncached'): Promise<Observation[]> {
   // Each run has its own server, because one run's open transactions could delay another's change log.
   const server = hasPostgres ? await startPostgres() : undefined;
   try {
-    return JSON.parse(
-      await node(join(folder, 'releases/record.js'), JSON.stringify(selection), caching, server?.url ?? ''),
-    );
+    return JSON.parse(await node(join(folder, 'releases/record.js'), String(seed), caching, server?.url ?? ''));
   } finally {
     await server?.dispose();
   }

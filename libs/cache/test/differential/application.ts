@@ -1,15 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import {
-  Controller,
-  Get,
-  Headers,
-  NotFoundException,
-  Res,
-  UseInterceptors,
-  type INestApplication,
-} from '@nestjs/common';
+import { Controller, Get, NotFoundException, UseInterceptors, type INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -22,7 +14,7 @@ import {
   installViews,
   missing,
   surroundings,
-  type AnyResponse,
+  type AnyRequest,
   type Handler,
   type Platform,
 } from './variations.js';
@@ -71,24 +63,22 @@ export async function startApplication(
 
 function controllerOf(route: Route, source: Source): new () => object {
   const isCached = source.imports.length > 0;
-  const { respond, decorators = [] } = handlers[route.handler] as Handler;
+  const { respond, decorators = [], options, argument } = handlers[route.handler] as Handler;
   const { outer, inner } = bindings[route.binding] ?? {};
   const isBound = isCached && (source.bindsItself !== true || outer !== undefined);
   const interceptors = [outer ?? [], isBound ? CacheInterceptor : [], inner ?? []].flat();
   const all: MethodDecorator = (target, name, descriptor) => {
-    for (const decorate of [...(isCached ? [Cached() as MethodDecorator] : []), ...decorators])
+    for (const decorate of [...(isCached ? [Cached(options) as MethodDecorator] : []), ...decorators])
       decorate(target, name, descriptor);
   };
+  const parameter: ParameterDecorator = (...where) => argument?.(...where);
 
   @Controller(route.path)
   @UseInterceptors(...interceptors)
   class Toys {
-    @Get() @all async read(
-      @Res({ passthrough: true }) response: AnyResponse,
-      @Headers() headers: Record<string, string>,
-    ) {
+    @Get() @all async read(@parameter given: never, request: AnyRequest) {
       const { revision, version } = await source.read(keyOf(route));
-      const result = respond(revision, response, headers);
+      const result = respond(revision, given, request);
       if (result !== missing) return version === undefined ? result : versioned(result, version);
       // An inner interceptor receives `undefined` for `absent()`, which has no equivalent without the cache.
       if (isCached && inner === undefined) return absent(version);

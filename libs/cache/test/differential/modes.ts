@@ -33,7 +33,7 @@ export interface Source {
   close?(): Promise<unknown>;
 }
 
-export type OpenSource = (options: { readonly fastPath: boolean }, databaseUrl: string) => Promise<Source>;
+export type OpenSource = (databaseUrl: string) => Promise<Source>;
 
 const common = { metrics: false, isGlobal: true, streamBytesMax: 400 } as const;
 
@@ -53,14 +53,14 @@ function mutating(imports: DynamicModule[]): Source {
 }
 
 export const modes: Readonly<Record<string, OpenSource>> = {
-  default: async (options) => mutating([CoherentCacheModule.forRoot({ ...common, ...options, instances: 'one' })]),
+  default: async () => mutating([CoherentCacheModule.forRoot({ ...common, instances: 'one' })]),
 
-  acrossInstances: async (options) => {
+  acrossInstances: async () => {
     // The packed previous release, on which these applications also run, does not contain `LeaderTestingModule`.
     const dataDir = await mkdtemp(join(tmpdir(), 'cache-group-'));
     const members = [{ id: 'shop', url: `http://127.0.0.1:${await freePort()}`, priority: 1 }];
     const source = mutating([
-      CoherentCacheModule.forRoot({ ...common, ...options, instances: acrossInstances() }),
+      CoherentCacheModule.forRoot({ ...common, instances: acrossInstances() }),
       LeaderModule.forRoot({
         isGlobal: true,
         metrics: false,
@@ -74,7 +74,7 @@ export const modes: Readonly<Record<string, OpenSource>> = {
     return { ...source, close: () => rm(dataDir, { recursive: true }) };
   },
 
-  subscriber: async (options) => {
+  subscriber: async () => {
     const owner = await NestFactory.create(CachePublisherModule.forRoot({ auth: 'none', metrics: false }), {
       logger: false,
     });
@@ -92,7 +92,7 @@ export const modes: Readonly<Record<string, OpenSource>> = {
     let sequence = 0;
     let callbacks: INestApplication | undefined;
     return {
-      imports: [CoherentCacheModule.forRoot({ ...common, ...options, ...subscription })],
+      imports: [CoherentCacheModule.forRoot({ ...common, ...subscription })],
       connect: async (cache) => {
         const module = CacheInvalidationModule.forRoot({ cache, auth: 'none' });
         callbacks = await NestFactory.create(module, { rawBody: true, logger: false, forceCloseConnections: true });
@@ -108,13 +108,13 @@ export const modes: Readonly<Record<string, OpenSource>> = {
     };
   },
 
-  followPostgres: async (options, databaseUrl) => {
+  followPostgres: async (databaseUrl) => {
     const pool = new pg.Pool({ connectionString: databaseUrl });
     await pool.query('create table if not exists writes (key text); delete from writes');
     const database = followPostgres(databaseUrl, { tables: 'all', install: true });
     const count = 'select count(*)::int as revision from writes where key = $1';
     return {
-      imports: [CoherentCacheModule.forRoot({ ...common, ...options, database })],
+      imports: [CoherentCacheModule.forRoot({ ...common, database })],
       bindsItself: true,
       read: async (key) => (await pool.query<{ revision: number }>(count, [key])).rows[0] as { revision: number },
       write: (key) => pool.query('insert into writes values ($1)', [key]),

@@ -2,11 +2,10 @@ import { Prng } from '../../src/testing/simulation/prng.js';
 import type { Blueprint, Route } from './application.js';
 import type { Visit } from './browser.js';
 import { modes, type OpenSource } from './modes.js';
-import { bindings, handlers, surroundings, type Platform } from './variations.js';
+import { addressHeader, bindings, handlers, office, street, surroundings, type Platform } from './variations.js';
 
 /** The applications that run with one configuration of the cache. */
 interface Scenario {
-  readonly fastPath: boolean;
   readonly mode: string;
   readonly open: OpenSource;
   readonly blueprints: readonly Blueprint[];
@@ -18,8 +17,8 @@ interface Step {
   readonly changesBanner: boolean;
   readonly writes: boolean;
   readonly visit: Visit;
-  /** Whether the request is sent twice concurrently. */
-  readonly isDoubled: boolean;
+  /** The same request, from the same visitor or the other one, if it is sent twice concurrently. */
+  readonly double: Visit | undefined;
 }
 
 const routesPerApplication = 8;
@@ -33,10 +32,10 @@ function inTurn<T>(prng: Prng, choices: readonly T[]): () => T {
   return () => choices[offset++ % choices.length] as T;
 }
 
-/** Generates the applications for one mode: a plain one, and two with something around their routes. */
+/** Generates the applications for one mode: a plain one, and four with something around their routes. */
 function blueprintsFor(platform: Platform, prng: Prng, nextSurrounding: () => string): readonly Blueprint[] {
   const nextHandler = inTurn(prng, Object.keys(handlers));
-  return ['nothing', nextSurrounding(), nextSurrounding()].map((surrounding) => ({
+  return ['nothing', ...Array.from({ length: 4 }, nextSurrounding)].map((surrounding) => ({
     platform,
     surrounding,
     routes: Array.from({ length: routesPerApplication }, (_, offset) => ({
@@ -47,40 +46,27 @@ function blueprintsFor(platform: Platform, prng: Prng, nextSurrounding: () => st
   }));
 }
 
-export function isChangedOutside({ surrounding }: Blueprint, { handler, binding }: Route): boolean {
-  const isChanged = surroundings[surrounding]?.changesBody === true || handlers[handler]?.changesBody === true;
-  return isChanged || bindings[binding]?.outer !== undefined;
-}
-
 export function scenariosFor(platform: Platform, seed: number): readonly Scenario[] {
   const prng = new Prng(seed);
   const available = Object.keys(surroundings).filter((name) => (surroundings[name]?.only ?? platform) === platform);
-  return [true, false].flatMap((fastPath) => {
-    const nextSurrounding = inTurn(prng, available.slice(1));
-    return Object.entries(modes).map(([mode, open]) => ({
-      fastPath,
-      mode,
-      open,
-      blueprints: blueprintsFor(platform, prng, nextSurrounding),
-      stepSeed: prng.integer(0, 2 ** 31),
-    }));
-  });
+  const nextSurrounding = inTurn(prng, available.slice(1));
+  return Object.entries(modes).map(([mode, open]) => ({
+    mode,
+    open,
+    blueprints: blueprintsFor(platform, prng, nextSurrounding),
+    stepSeed: prng.integer(0, 2 ** 31),
+  }));
 }
 
-export function stepsFor(blueprint: Blueprint, route: Route, prng: Prng): readonly Step[] {
+export function stepsFor(route: Route, prng: Prng): readonly Step[] {
   const tenantHeader = handlers[route.handler]?.tenantHeader;
-  const conditions = [
-    undefined,
-    '$tag',
-    '$tag',
-    '$tag',
-    '"other", $tag',
-    isChangedOutside(blueprint, route) ? '*' : '"other"',
-  ];
-  return Array.from({ length: stepsPerRoute }, () => ({
-    changesBanner: prng.chance(0.4),
-    writes: prng.chance(0.2),
-    visit: {
+  const conditions = [undefined, '$tag', '$tag', '$tag', '"other", $tag', '"other"', '*'];
+  const fromAnyone = (visit: Visit): Visit => ({
+    ...visit,
+    headers: { ...visit.headers, [addressHeader]: prng.pick([office, street]) },
+  });
+  return Array.from({ length: stepsPerRoute }, () => {
+    const visit: Visit = {
       method: prng.chance(0.1) ? 'HEAD' : 'GET',
       path: route.path,
       headers: {
@@ -88,7 +74,12 @@ export function stepsFor(blueprint: Blueprint, route: Route, prng: Prng): readon
         ...(tenantHeader && { [tenantHeader]: prng.pick(['ann', 'bob']) }),
       },
       condition: prng.pick(conditions),
-    },
-    isDoubled: prng.chance(0.2),
-  }));
+    };
+    return {
+      changesBanner: prng.chance(0.4),
+      writes: prng.chance(0.2),
+      visit: fromAnyone(visit),
+      double: prng.chance(0.3) ? fromAnyone(visit) : undefined,
+    };
+  });
 }

@@ -1,13 +1,18 @@
 import { Readable } from 'node:stream';
 
 import {
+  createParamDecorator,
   ForbiddenException,
   Header,
+  Headers,
   HttpCode,
   Redirect,
   Render,
+  Req,
+  Res,
   Scope,
   StreamableFile,
+  type ExecutionContext,
   type INestApplication,
   type NestInterceptor,
   type Provider,
@@ -15,7 +20,9 @@ import {
 import { APP_INTERCEPTOR } from '@nestjs/core';
 import type { NestExpressApplication } from '@nestjs/platform-express';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { map, retry } from 'rxjs';
+import { map, retry, tap } from 'rxjs';
+
+import type { CachedOptions } from '../../src/index.js';
 
 export type Platform = 'Express' | 'Fastify';
 
@@ -29,18 +36,47 @@ export interface AnyResponse {
   locals?: object;
 }
 
+export interface AnyRequest {
+  readonly headers: Readonly<Record<string, string | undefined>>;
+}
+
 /** The result of a handler for a resource that does not exist. */
 export const missing = Symbol('missing');
 
 export interface Handler {
   readonly decorators?: readonly MethodDecorator[];
-  /** Whether the client receives something other than the result. */
-  readonly changesBody?: boolean;
+  readonly options?: CachedOptions;
+  /** Decorates the method's parameter. Without it, the method has no arguments. */
+  readonly argument?: ParameterDecorator;
   /** The request header that names the tenant. */
   readonly tenantHeader?: string;
   /** The `Vary` header that a middleware sets for the route. */
   readonly middlewareVary?: string;
-  respond(revision: number, response: AnyResponse, headers: Readonly<Record<string, string | undefined>>): unknown;
+  respond(revision: number, argument: never, request: AnyRequest): unknown;
+}
+
+/** The cache ignores this header, so visitors who differ only in it have the same key. */
+export const addressHeader = 'x-forwarded-for';
+export const [office, street] = ['127.0.0.2', '127.0.0.3'];
+
+const addressIn = ({ headers }: AnyRequest): string | undefined => headers[addressHeader];
+const addressOf = (context: ExecutionContext): string | undefined => addressIn(context.switchToHttp().getRequest());
+const Visitor = createParamDecorator((_: unknown, context) => ({ address: addressOf(context) }));
+
+function requireOffice(address: string | undefined): void {
+  if (address === street) throw new ForbiddenException();
+}
+
+/** A handler that takes the response and the request, and by default declares that it reads only what the key has. */
+function open(
+  respond: (revision: number, response: AnyResponse, request: AnyRequest) => unknown,
+  options: CachedOptions = { inputs: () => [] },
+): Handler {
+  const argument: ParameterDecorator = (target, name) => {
+    Res({ passthrough: true })(target, name, 0);
+    Req()(target, name, 1);
+  };
+  return { argument, options, respond };
 }
 
 export const handlers: Readonly<Record<string, Handler>> = {
@@ -52,13 +88,12 @@ export const handlers: Readonly<Record<string, Handler>> = {
   file: { respond: (revision) => new StreamableFile(Buffer.from(`toy ${revision}`), { type: 'text/csv' }) },
   stream: { respond: (revision) => new StreamableFile(Readable.from(['toy ', `${revision}`])) },
   'long stream': { respond: (revision) => new StreamableFile(Readable.from(['toy '.repeat(200), `${revision}`])) },
-  '@Render': { decorators: [Render('toy')], changesBody: true, respond: (revision) => ({ revision }) },
+  '@Render': { decorators: [Render('toy')], respond: (revision) => ({ revision }) },
   '@Render with locals': {
     decorators: [Render('toy')],
-    changesBody: true,
-    respond: (revision, response) => ((response.locals = { ...response.locals, revision }), {}),
+    ...open((revision, response) => ((response.locals = { ...response.locals, revision }), {})),
   },
-  '@Redirect': { decorators: [Redirect()], changesBody: true, respond: (revision) => ({ url: `/toys/${revision}` }) },
+  '@Redirect': { decorators: [Redirect()], respond: (revision) => ({ url: `/toys/${revision}` }) },
   '@HttpCode': { decorators: [HttpCode(203)], respond: (revision) => ({ revision }) },
   '@Header': {
     decorators: [Header('Cache-Control', 'max-age=5'), Header('X-Shop', 'toys')],
@@ -69,45 +104,62 @@ export const handlers: Readonly<Record<string, Handler>> = {
   },
   'declared ETag': {
     decorators: [Header('ETag', () => `"${outside.banner}"`)],
-    changesBody: true,
     respond: () => ({ name: 'tux' }),
   },
-  'own headers': { respond: (revision, response) => (response.header('X-Total', [`${revision}`, '9']), ['tux']) },
-  'own status': { respond: (revision, response) => (response.status(revision % 2 === 0 ? 202 : 410), { revision }) },
-  'own Cache-Control': { respond: (revision, response) => (response.header('Cache-Control', 'max-age=9'), [revision]) },
-  'own redirect': {
-    respond: (revision, response) => (response.status(302), response.header('Location', `/${revision}`), ''),
-  },
-  cookie: { respond: (revision, response) => (response.header('Set-Cookie', `seen=${revision}`), { revision }) },
-  'tenant header': { tenantHeader: 'x-tenant', respond: (revision, _, headers) => [revision, headers['x-tenant']] },
+  'own headers': open((revision, response) => (response.header('X-Total', [`${revision}`, '9']), ['tux']), {
+    inputs: () => [],
+    storeHeaders: ['x-total'],
+  }),
+  'an unnamed header': open(
+    (revision, response, request) => (response.header('X-Address', `${addressIn(request)}`), [revision]),
+  ),
+  'own status': open((revision, response) => (response.status(revision % 2 === 0 ? 202 : 410), { revision })),
+  'own Cache-Control': open((revision, response) => (response.header('Cache-Control', 'max-age=9'), [revision]), {
+    inputs: () => [],
+    storeHeaders: ['cache-control'],
+  }),
+  'own redirect': open((revision, response) => (response.status(302), response.header('Location', `/${revision}`), '')),
+  cookie: open((revision, response) => (response.header('Set-Cookie', `seen=${revision}`), { revision })),
+  'tenant header': { tenantHeader: 'x-tenant', ...open((revision, _, { headers }) => [revision, headers['x-tenant']]) },
   // The cache ignores `User-Agent` and `Referer` unless the response names them in `Vary`.
   'Vary from the handler': {
     tenantHeader: 'user-agent',
-    respond: (revision, response, headers) => (
-      response.header('Vary', 'User-Agent'),
-      [revision, headers['user-agent']]
+    ...open(
+      (revision, response, { headers }) => (response.header('Vary', 'User-Agent'), [revision, headers['user-agent']]),
     ),
   },
   'Vary from a middleware': {
     tenantHeader: 'referer',
     middlewareVary: 'Referer',
-    respond: (revision, _, headers) => [revision, headers['referer']],
+    ...open((revision, _, { headers }) => [revision, headers['referer']]),
   },
+  'an ignored header as an argument': {
+    argument: Headers(addressHeader),
+    respond: (revision, address) => [revision, address],
+  },
+  'a custom argument': { argument: Visitor(), respond: (revision, visitor) => [revision, visitor] },
+  'a pipe that checks the visitor': {
+    argument: Visitor({ transform: ({ address }: { address?: string }) => requireOffice(address) }),
+    respond: (revision) => [revision],
+  },
+  'declared inputs': open((revision, _, request) => [revision, addressIn(request)], {
+    inputs: ({ headers }) => headers[addressHeader],
+  }),
+  'undeclared inputs': open((revision, _, request) => [revision, addressIn(request)], {}),
   absent: { respond: (revision) => (revision % 2 === 0 ? missing : { revision }) },
-  error: {
-    respond: (revision, response) => {
-      response.header('Retry-After', `${revision}`);
-      throw revision % 2 === 0 ? new ForbiddenException() : new Error('The shelf is broken.');
-    },
-  },
+  error: open((revision, response) => {
+    response.header('Retry-After', `${revision}`);
+    throw revision % 2 === 0 ? new ForbiddenException() : new Error('The shelf is broken.');
+  }),
 };
 
 /** Applies `change` to the results that are sent as JSON. Like many real interceptors, it fails on `undefined`. */
-function changing(change: (result: object) => unknown): NestInterceptor {
+function changing(change: (result: object, context: ExecutionContext) => unknown): NestInterceptor {
   const isKept = (result: object): boolean =>
     result instanceof StreamableFile || Buffer.isBuffer(result) || Object.hasOwn(result, 'url');
   return {
-    intercept: (_, next) => next.handle().pipe(map((result: object) => (isKept(result) ? result : change(result)))),
+    intercept: (context, next) =>
+      next.handle().pipe(map((result: object) => (isKept(result) ? result : change(result, context)))),
   };
 }
 
@@ -117,6 +169,29 @@ const withBanner = changing((data) => ({ data, banner: outside.banner }));
 export const bindings: Readonly<Record<string, Partial<Record<'outer' | 'inner', NestInterceptor>>>> = {
   alone: {},
   'inner interceptor': { inner: changing((data) => ({ data })) },
+  'inner interceptor that names the visitor': {
+    inner: changing((data, context) => ({ data, to: addressOf(context) })),
+  },
+  'inner interceptor that modifies the result': {
+    inner: changing((data, context) =>
+      addressOf(context) === street ? Object.assign(data, { revision: 'hidden' }) : data,
+    ),
+  },
+  'inner check': { inner: { intercept: (context, next) => (requireOffice(addressOf(context)), next.handle()) } },
+  'inner check of the result': {
+    inner: { intercept: (context, next) => next.handle().pipe(tap(() => requireOffice(addressOf(context)))) },
+  },
+  'inner header for the visitor': {
+    inner: {
+      intercept: (context, next) => {
+        context
+          .switchToHttp()
+          .getResponse<AnyResponse>()
+          .header('X-Visitor', `${addressOf(context)}`);
+        return next.handle();
+      },
+    },
+  },
   'outer interceptor': { outer: withBanner },
   'outer retry': { outer: { intercept: (_, next) => next.handle().pipe(retry(1)) } },
 };
@@ -124,8 +199,6 @@ export const bindings: Readonly<Record<string, Partial<Record<'outer' | 'inner',
 /** Something that an application applies to all of its routes. */
 export interface Surrounding {
   readonly only?: Platform;
-  /** Whether it can change the body after the cache. */
-  readonly changesBody: boolean;
   readonly providers?: Provider[];
   prepare?(app: INestApplication): unknown;
 }
@@ -157,27 +230,23 @@ const serialized = (data: unknown): string => JSON.stringify(enveloped(data));
 const fastifyOf = (app: INestApplication) => app.getHttpAdapter().getInstance() as FastifyInstance;
 
 export const surroundings: Readonly<Record<string, Surrounding>> = {
-  nothing: { changesBody: false },
+  nothing: {},
   'middleware that sets headers': {
-    changesBody: false,
     prepare: middleware((response) => {
       response.setHeader('Cache-Control', 'no-store');
       response.setHeader('X-Banner', `${outside.banner}`);
     }),
   },
   'middleware that sets the content type': {
-    changesBody: false,
     prepare: middleware((response) => response.setHeader('Content-Type', 'application/vnd.api+json')),
   },
-  useGlobalInterceptors: { changesBody: true, prepare: (app) => app.useGlobalInterceptors(withBanner) },
-  APP_INTERCEPTOR: { changesBody: true, providers: [{ provide: APP_INTERCEPTOR, useValue: withBanner }] },
+  useGlobalInterceptors: { prepare: (app) => app.useGlobalInterceptors(withBanner) },
+  APP_INTERCEPTOR: { providers: [{ provide: APP_INTERCEPTOR, useValue: withBanner }] },
   'a request-scoped APP_INTERCEPTOR': {
-    changesBody: true,
     providers: [{ provide: APP_INTERCEPTOR, scope: Scope.REQUEST, useFactory: () => withBanner }],
   },
-  'a replaced res.end': { changesBody: true, prepare: middleware((response) => replace(response, 'end', stamped)) },
+  'a replaced res.end': { prepare: middleware((response) => replace(response, 'end', stamped)) },
   'a replaced reply method of the adapter': {
-    changesBody: true,
     prepare: (app) => {
       const adapter = app.getHttpAdapter();
       const reply = adapter.reply.bind(adapter);
@@ -186,17 +255,14 @@ export const surroundings: Readonly<Record<string, Surrounding>> = {
   },
   'a replaced res.json': {
     only: 'Express',
-    changesBody: true,
     prepare: middleware((response) => replace(response, 'json', enveloped)),
   },
   'a replaced res.send': {
     only: 'Express',
-    changesBody: true,
     prepare: middleware((response) => replace(response, 'send', stamped)),
   },
   'json replacer': {
     only: 'Express',
-    changesBody: true,
     prepare: (app) =>
       (app as NestExpressApplication).set('json replacer', (_: string, value: unknown) =>
         typeof value === 'number' ? `${value} ${outside.banner}` : value,
@@ -204,7 +270,6 @@ export const surroundings: Readonly<Record<string, Surrounding>> = {
   },
   'a replaced reply.send': {
     only: 'Fastify',
-    changesBody: true,
     prepare: (app) =>
       fastifyOf(app).addHook('onRequest', async (_, reply) =>
         replace(reply as unknown as NodeResponse, 'send', (body) => (Array.isArray(body) ? enveloped(body) : body)),
@@ -212,22 +277,18 @@ export const surroundings: Readonly<Record<string, Surrounding>> = {
   },
   'an onSend hook': {
     only: 'Fastify',
-    changesBody: true,
     prepare: (app) => fastifyOf(app).addHook('onSend', async (_request, _reply, body) => stamped(body)),
   },
   'a preSerialization hook': {
     only: 'Fastify',
-    changesBody: true,
     prepare: (app) => fastifyOf(app).addHook('preSerialization', async (_request, _reply, body) => enveloped(body)),
   },
   setReplySerializer: {
     only: 'Fastify',
-    changesBody: true,
     prepare: (app) => fastifyOf(app).setReplySerializer(serialized),
   },
   'a response schema': {
     only: 'Fastify',
-    changesBody: true,
     prepare: (app) =>
       fastifyOf(app).addHook('onRoute', (route) => {
         route.schema = { response: { 200: { type: 'object', properties: { revision: { type: 'string' } } } } };
@@ -235,7 +296,6 @@ export const surroundings: Readonly<Record<string, Surrounding>> = {
   },
   'reply.serializer': {
     only: 'Fastify',
-    changesBody: true,
     prepare: (app) => fastifyOf(app).addHook('onRequest', async (_, reply) => void reply.serializer(serialized)),
   },
 };

@@ -7,16 +7,19 @@ import {
   Inject,
   Param,
   Post,
+  Req,
   UseGuards,
   UseInterceptors,
+  UsePipes,
   type DynamicModule,
   type ExecutionContext,
   type Type,
 } from '@nestjs/common';
 import { createCache, type Cache } from 'cache-manager';
+import { map } from 'rxjs';
 
 import { coherentCacheManagerOptions } from '../../src/cache-manager/index.js';
-import { Cached, CacheInterceptor, CoherentCache, versioned } from '../../src/index.js';
+import { Cached, CacheInterceptor, CoherentCache, versioned, type CachedRequest } from '../../src/index.js';
 import { send } from './http.js';
 import type { Data } from './modes.js';
 import { isNested, routeOf, servicesOf, type Path, type Reader, type Route, type Service } from './readers.js';
@@ -79,6 +82,7 @@ export class Toys {
 
 const withoutVersion = (loaded: Value | { value: Value }): Value => ('value' in loaded ? loaded.value : loaded);
 const idOf = (context: ExecutionContext): string => context.switchToHttp().getRequest().params.id;
+const callerOf = ({ headers }: Pick<CachedRequest, 'headers'>): string => String(headers['x-caller'] ?? 'guest');
 
 function checkPermission(id: string): true {
   rowOf(id).checks += 1;
@@ -88,6 +92,16 @@ function checkPermission(id: string): true {
 
 function Checked(check: NonNullable<Route['check']>): MethodDecorator {
   if (check === 'guard') return UseGuards({ canActivate: (context) => checkPermission(idOf(context)) });
+  if (check === 'interceptor')
+    return UseInterceptors({
+      intercept: (context, next) => {
+        checkPermission(idOf(context));
+        const caller = callerOf(context.switchToHttp().getRequest());
+        return next.handle().pipe(map((value: Value) => Object.assign(value, { caller })));
+      },
+    });
+  if (check === 'pipe')
+    return UsePipes({ transform: (value: string, { type }) => (type === 'param' && checkPermission(value), value) });
   return (_target, _name, descriptor: PropertyDescriptor) => {
     const method = descriptor.value;
     descriptor.value = async function (id: string, caller?: string, language?: string) {
@@ -112,11 +126,20 @@ function decoratorsOf({ collection, reusesKey }: Reader, path: Path): MethodDeco
   const own = isNested(path) && !reusesKey ? `${collection}-route` : collection;
   const cached = Cached({
     ...(route.hasKey && { key: ({ id }) => `${own}/${id}` }),
-    ...(route.isPrivate && { scope: 'private', user: ({ headers }) => headers['x-caller'] ?? 'guest' }),
-    // Only the user, or the wrapper's argument, distinguishes the callers of these routes.
-    ...((route.isPrivate || route.check === 'changes arguments') && { ignoreHeaders: ['x-caller'] }),
+    ...(route.callerIn === 'user' && { scope: 'private', user: callerOf }),
+    ...(route.callerIn === 'inputs' && { inputs: callerOf }),
+    ...(route.callerIn === 'header' ? { inputs: () => [] } : route.callerIn && { ignoreHeaders: ['x-caller'] }),
   });
-  return [cached as MethodDecorator, ...(route.check ? [Checked(route.check)] : []), UseInterceptors(CacheInterceptor)];
+  const bound = UseInterceptors(CacheInterceptor);
+  const checks = route.check ? [Checked(route.check)] : [];
+  // Interceptors run in the order in which they are bound, and a wrapper may drop the metadata below it.
+  return [cached as MethodDecorator, ...(route.check === 'interceptor' ? [bound, ...checks] : [...checks, bound])];
+}
+
+/** Gives the method the caller's name, the request that has it, or nothing. */
+function Caller({ callerIn = 'argument' }: Route = {}): ParameterDecorator {
+  if (callerIn === 'interceptor') return () => undefined;
+  return callerIn === 'argument' ? Headers('x-caller') : Req();
 }
 
 function controllerOf(reader: Reader, path: Path, offset: number): Type {
@@ -128,10 +151,11 @@ function controllerOf(reader: Reader, path: Path, offset: number): Type {
     @applyDecorators(...decoratorsOf(reader, path))
     async read(
       @Param('id') id: string,
-      @Headers('x-caller') caller = 'guest',
+      @Caller(routeOf(path)) given: string | CachedRequest = 'guest',
       @Headers('accept-language') language?: string,
     ) {
       if (path[0] === 'a request') return this.toys.read(servicesOf(path), id);
+      const caller = typeof given === 'string' ? given : callerOf(given);
       const own = routeOf(path) && { producer: offset, caller: caller.toLowerCase(), language };
       return this.toys.load(servicesOf(path), id, own);
     }

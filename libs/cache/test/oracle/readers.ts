@@ -5,21 +5,27 @@ export type Service = (typeof services)[number];
 /** A route with `@Cached`. Its responses depend on the caller and the language. */
 export interface Route {
   readonly hasKey?: true;
-  readonly isPrivate?: true;
-  /** What checks the caller's permission: a guard, or a decorator above `@Cached`. */
-  readonly check?: 'guard' | 'copies metadata' | 'drops metadata' | 'changes arguments';
+  /** What checks the caller's permission: a guard, a later interceptor, a pipe, or a decorator above `@Cached`. */
+  readonly check?: 'guard' | 'interceptor' | 'pipe' | 'copies metadata' | 'drops metadata' | 'changes arguments';
+  /** The only thing that distinguishes the callers. By default, both a header in the key and an argument do. */
+  readonly callerIn?: 'header' | 'argument' | 'user' | 'inputs' | 'interceptor';
 }
 
 // A synchronous method is not listed, because it can neither query PostgreSQL nor overlap with a write.
 export const routes = {
   'a route': {},
   'a route with key': { hasKey: true },
-  'a private route with key': { hasKey: true, isPrivate: true },
+  'a private route with key': { hasKey: true, callerIn: 'user' },
   'a guarded route with key': { hasKey: true, check: 'guard' },
   'a wrapped route': { check: 'copies metadata' },
   'a wrapped route with key': { hasKey: true, check: 'copies metadata' },
   'a route whose wrapper drops metadata': { check: 'drops metadata' },
-  'a route whose wrapper changes arguments': { check: 'changes arguments' },
+  'a route whose wrapper changes arguments': { check: 'changes arguments', callerIn: 'argument' },
+  'a route with a later interceptor': { check: 'interceptor', callerIn: 'interceptor' },
+  'a route with a pipe': { check: 'pipe' },
+  'a route that reads a header': { callerIn: 'header' },
+  'a route with an argument from an ignored header': { callerIn: 'argument' },
+  'a route with inputs': { callerIn: 'inputs' },
 } satisfies Record<string, Route>;
 
 type Entrance = keyof typeof routes | 'a request' | 'a job';

@@ -9,7 +9,7 @@ import { Cached, CacheInterceptor, type CachedOptions } from '../../src/index.js
 import { followPostgres } from '../../src/postgres/index.js';
 import { openDatabase } from './examples.js';
 import type { Script, Session } from './session.js';
-import { openShop, type Shop, type ShopOptions, type ShopRequest } from './shop.js';
+import { onlyKeyInputs, openShop, type Shop, type ShopOptions, type ShopRequest } from './shop.js';
 
 type Handler = (shop: Shop, request: ShopRequest) => unknown;
 /** The decorators from top to bottom, and the handler. The route's method is `async` if the handler is. */
@@ -38,7 +38,7 @@ async function open(session: Session, routes: Record<string, Route>, options: Sh
 }
 
 const key = 'prices/tux';
-const cached = (options?: CachedOptions) => Cached(options) as MethodDecorator;
+const cached = (options?: CachedOptions) => Cached({ ...onlyKeyInputs, ...options }) as MethodDecorator;
 const keyed = (options?: CachedOptions) => cached({ key: () => key, ...options });
 const price: Handler = async (shop) => shop.price;
 

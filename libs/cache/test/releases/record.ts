@@ -9,7 +9,7 @@ import { generated } from './generated.js';
 import { databaseInteractions, interactions } from './interactions.js';
 import { Session, type Script } from './session.js';
 
-const [, , selection = '', caching, databaseUrl = ''] = process.argv;
+const [, , seed, caching, databaseUrl = ''] = process.argv;
 const [isCached, hasDatabase] = [caching === 'cached', databaseUrl !== ''];
 const scripts = { ...examples, ...interactions, ...(hasDatabase && { ...databaseExamples, ...databaseInteractions }) };
 const named = Object.entries(scripts).map(([example, script]): Script => (session, url) => {
@@ -19,6 +19,6 @@ const named = Object.entries(scripts).map(([example, script]): Script => (sessio
 
 Logger.overrideLogger(false);
 const observations: Session['observations'] = [];
-for (const script of [...(isCached ? named : []), ...generated(JSON.parse(selection), { isCached, hasDatabase })])
+for (const script of [...(isCached ? named : []), ...generated(Number(seed), { isCached, hasDatabase })])
   observations.push(...(await Session.record((session) => script(session, databaseUrl))));
 process.stdout.write(JSON.stringify(observations), () => process.exit());

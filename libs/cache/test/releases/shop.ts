@@ -19,6 +19,9 @@ export interface ShopRequest {
   user?: object;
 }
 
+/** Declares that a method with `@Req()` reads only what its key has. 0.10.0 ignores this option. */
+export const onlyKeyInputs: CachedOptions = { inputs: () => [] };
+
 export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers' | 'controllers'> {
   readonly module?: OwnDataCacheOptions;
   readonly adapter?: AbstractHttpAdapter;
@@ -40,14 +43,15 @@ export interface Shop {
 /** Starts an application that caches `GET /toys` and `GET /toys/:name`. `Authorization: tenant user` logs a user in. */
 export async function openShop(session: Session, options: ShopOptions = {}): Promise<Shop> {
   const { imports = [], providers = [], controllers = [], interceptors = [CacheInterceptor] } = options;
+  const cached = { ...onlyKeyInputs, ...options.cached };
 
   @Controller('toys')
   @UseInterceptors(...interceptors)
   class Toys {
-    @Get() @Cached(options.cached) list(@Req() request: ShopRequest): Promise<unknown> {
+    @Get() @Cached(cached) list(@Req() request: ShopRequest): Promise<unknown> {
       return read(request);
     }
-    @Get(':name') @Cached(options.cached) find(@Req() request: ShopRequest): Promise<unknown> {
+    @Get(':name') @Cached(cached) find(@Req() request: ShopRequest): Promise<unknown> {
       return read(request);
     }
   }
