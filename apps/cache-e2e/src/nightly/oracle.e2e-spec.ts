@@ -47,13 +47,17 @@ const rules: { rule: string; mode: string; bug: PlantedBug; violation: string }[
     rule: 'a hit skips only the method',
     mode: 'default',
     bug: [
-      'interceptor/cache.interceptor.js',
-      'const outer = currentCall();',
-      `const outer = currentCall();
-      const { url } = context.getArgByIndex(0);
-      const pipelines = (this.pipelines ??= new Map());
-      next = pipelines.get(url) ?? next;
-      pipelines.set(url, next);`,
+      'interceptor/route-call.js',
+      '    run(next) {',
+      // After a hit, the next request for the URL skips the rest of the pipeline.
+      `run(next) {
+        const hits = (this.route.hits ??= new Map());
+        const { url } = this.request;
+        const hit = hits.get(url);
+        if (hits.delete(url)) return new Observable((to) => (to.next(hit), to.complete()));
+        return this.runAll(next).pipe(tap((result) => this.served && !this.load && hits.set(url, result)));
+      }
+      runAll(next) {`,
     ],
     violation: '[skipped check] a route with a later interceptor',
   },

@@ -4,13 +4,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { isIntended, type Properties } from './cache-changes.js';
 import { EarlierRelease, previousRelease } from './earlier-release.js';
 
 const compiler = fileURLToPath(new URL('compile-cache-tests.mjs', import.meta.url));
 /** Programs in this folder resolve the packages of this checkout. */
 const scratch = fileURLToPath(new URL('../../../../node_modules/.cache', import.meta.url));
-
-type Properties = Readonly<Record<string, unknown>>;
 
 /** An element of the output of `libs/cache/test/releases/record.ts`. */
 interface Observation {
@@ -20,7 +19,7 @@ interface Observation {
 
 /**
  * Runs the manual's examples and the seed's generated applications on the previous release and on the current build, and
- * describes each difference.
+ * describes each difference that `cache-changes.ts` does not list.
  */
 export async function cacheDifferences(seed: number): Promise<string[]> {
   await mkdir(scratch, { recursive: true });
@@ -67,6 +66,7 @@ function differences(runs: Record<'before' | 'now' | 'uncached', Observation[]>)
     const [before, now] = [comparable(runs.before[offset]?.result ?? {}, uncached), comparable(result, uncached)];
     return Object.keys({ ...before, ...now })
       .filter((property) => !isDeepStrictEqual(before[property], now[property]))
+      .filter((property) => !isIntended({ where, property, before, now, uncached }))
       .map((property) => {
         const [was, is, at] = [before[property], now[property], where].map((value) => JSON.stringify(value));
         return `${property} was ${was} and is ${is} at ${at}`;

@@ -126,6 +126,7 @@ export const handlers: Readonly<Record<string, Handler>> = {
     tenantHeader: 'user-agent',
     ...open(
       (revision, response, { headers }) => (response.header('Vary', 'User-Agent'), [revision, headers['user-agent']]),
+      { inputs: () => [], storeHeaders: ['vary'] },
     ),
   },
   'Vary from a middleware': {
