@@ -46,7 +46,7 @@ export class HeaderKey {
   private root = new Step();
   private rememberedBytes = 0;
   private readonly ignored: readonly string[];
-  readonly ignoresAll: boolean;
+  private readonly ignoresAll: boolean;
 
   /**
    * @param ignored - Lower-case names to leave out besides the known ones. A name that ends in `*` is a prefix.

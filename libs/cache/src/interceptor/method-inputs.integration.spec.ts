@@ -95,6 +95,12 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
     expect(await visit(await start({ controllers: [controller] }))).toBe(expected);
   });
 
+  it('include the arguments of a route with a key if only the module ignores all headers', async () => {
+    const controller = oneRoute(cached({ key: () => 'toys/all' }), async (agent) => agent, { parameters: [Headers('user-agent')] });
+
+    expect(await visit(await start({ controllers: [controller], cache: { ignoreHeaders: ['*'] } }))).toBe('ann bob ann!');
+  });
+
   it('still include a header that selects a tenant in an async store', async () => {
     const tenants = new AsyncLocalStorage<string>();
     const entering = {

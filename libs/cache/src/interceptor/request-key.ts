@@ -97,8 +97,7 @@ export function keyAtCall(runtime: CacheRuntime, route: Route, found: RequestKey
   // An interceptor may have authenticated the request, or put a role into a header.
   const identity = identityIn(request, options);
   if (identity !== undefined) return bypass(identity);
-  const headerKey = headerKeyOf(runtime, options);
-  const headers = headerKey.variantOf(request);
+  const headers = headerKeyOf(runtime, options).variantOf(request);
   let key = headers === found.headers ? found.key : variantOf(found.key, headers ?? 'headers=');
   if (options.scope === 'private') {
     const user = userOf(options, request);
@@ -109,7 +108,7 @@ export function keyAtCall(runtime: CacheRuntime, route: Route, found: RequestKey
   const translated = keyForLanguage(key, request);
   if (translated === undefined) return bypass('name');
   // A wrapper with a queue may make this call for another request, whose result the key does not determine.
-  const isDetermined = options.key !== undefined && headerKey.ignoresAll && !call.isWrapped;
+  const isDetermined = options.key !== undefined && options.ignoreHeaders?.includes('*') === true && !call.isWrapped;
   const digest = digestOfArguments(inputsOf(options, call, isDetermined ? [] : call.parameters));
   if (digest === undefined) return (advice.unkeyableArguments(name, bypassReasons.arguments), bypass('arguments'));
   return { kind: 'key', key: routeVariantOf(translated, `${route.number} ${digest}`), headers };
