@@ -94,32 +94,6 @@ export class CacheAdvice {
     );
   }
 
-  differingSets(key: CacheKey): void {
-    const collection = collectionOf(key);
-    this.once(
-      `differing ${collection}`,
-      `A key in the collection ${JSON.stringify(collection)} gets a different value from each set of CACHE_MANAGER, perhaps because the value contains a timestamp. ` +
-        'Each such set removes the other copies, so many reads miss. Use CoherentCache.wrap for this value',
-    );
-  }
-
-  /** The message omits the key, which may contain a token. */
-  stateInBridge(problem: string): void {
-    this.once(
-      'state',
-      `A value that was stored through CACHE_MANAGER ${problem}. That is harmless if the application can load it again. ` +
-        'State such as revoked tokens, sessions or counters needs a CacheModule with another store',
-    );
-  }
-
-  localIterator(): void {
-    this.once(
-      'iterator',
-      "The iterator of CACHE_MANAGER lists only this instance's entries, so deleting the listed keys can leave stale entries on other instances. " +
-        'Use keys of the form collection/name, and pass wholeCollection(collection) to CoherentCache.mutate',
-    );
-  }
-
   bridgeCreated(): void {
     if (++this.bridgeCount === 2)
       this.logger.warn(

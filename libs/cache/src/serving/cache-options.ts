@@ -46,16 +46,17 @@ export interface KeepingOptions {
    */
   readonly ignoreHeaders?: readonly string[] | undefined;
   /**
-   * Values that a handler or an inner interceptor sets and that no response depends on, such as `'request.startTime'`
-   * or `'res.locals.timer'`. They do not prevent caching, and are not set on a hit. Use the names from the cache's
-   * warning. A name also covers the value's properties. Default: none.
+   * Values that a cached method sets and that no response depends on, such as `'request.startTime'` or
+   * `'res.locals.timer'`. They do not prevent caching, and are not set on a hit. Use the names from the cache's warning.
+   * A name also covers the value's properties. It may also be that of a request-scoped provider that a controller
+   * shares with an interceptor. Default: none.
    */
   readonly ignoreLocals?: readonly string[] | undefined;
   /**
    * The fraction of hits, from 0 to 1, that the cache loads again and compares with the cached value. Use it to find
    * writes that fail to invalidate a key. Default: 0.
    *
-   * For a route, the comparison covers the status, the headers and the body. A 4xx error counts as a difference, and
+   * For a route, the comparison covers the method's result and its stored headers. A 4xx error counts as a difference, and
    * timing headers such as `Expires` do not.
    *
    * If the values differ although nothing was invalidated, the cache logs an error, removes the entry, counts the

@@ -100,7 +100,7 @@ export interface CacheExplanation {
    * What the cache would do for a request:
    *
    * - `hit`, `negative-hit`: serve the cached value, or the cached "not found" result.
-   * - `stale-hit`: serve the expired entry and reload it in the background.
+   * - `stale-hit`: serve the expired entry while it is reloaded. On a route, the request that reloads it waits.
    * - `join`: wait for the load that is in flight.
    * - `load`: start a load.
    * - `pass`: load the value without storing it.

@@ -7,7 +7,7 @@ export type ForwardDetail =
 
 export type ServedAs =
   /**
-   * A cached entry was served. `ttlMs` is negative if the entry has expired and is being reloaded in the background.
+   * A cached entry was served. `ttlMs` is negative if the entry has expired and is being reloaded.
    */
   | { readonly kind: 'hit'; readonly negative: boolean; readonly ttlMs: number }
   | {

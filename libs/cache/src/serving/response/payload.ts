@@ -8,8 +8,6 @@ export type StoredHeaders = ReadonlyMap<string, HeaderValue>;
 
 /** The content of an entry: a private copy of the value. */
 export class Payload {
-  /** @internal */
-  readonly fingerprint: { digest?: string | undefined } = {};
   /**
    * The stored value. It must never be returned to a caller, because the caller could then modify it for all readers.
    */
