@@ -119,7 +119,10 @@ const wiring = mutantsIn(
       name: 'starts a load without a lease while requests can still join it',
       description: 'Requests join a load without a lease after it has already read its value.',
       rule: 'Without a lease, a request can join a load only before the load starts.',
-      edits: [[readThrough, 'turn.then((waitMs)', 'Promise.resolve().then((waitMs)']],
+      edits: [
+        [readThrough, 'turn.then((waitMs)', 'Promise.resolve().then((waitMs)'],
+        [readThrough, 'this.waitFor(state.lanes.get(ticket.key)?.running,', 'Promise.resolve('],
+      ],
     },
     {
       name: 'keeps using a session that the owner has ended',
