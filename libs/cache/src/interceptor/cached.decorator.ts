@@ -62,9 +62,9 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * with your application's own request type.
    *
    * It must read a value that a guard has verified, never an unverified header. If user IDs can repeat between tenants,
-   * include the tenant in the ID.
+   * return a list of the tenant's ID and the user's. A request bypasses the cache if any part of that list is missing.
    */
-  readonly user?: (request: R) => string | readonly string[] | number | null | undefined;
+  readonly user?: (request: R) => string | number | null | undefined | readonly (string | number | null | undefined)[];
   /**
    * Returns the data that the result depends on besides the method's arguments, the URL and the headers in the key. Each
    * value has its own entry. It is called just before the method, and must return data without functions or private

@@ -96,9 +96,33 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
   });
 
   it('include the arguments of a route with a key if only the module ignores all headers', async () => {
-    const controller = oneRoute(cached({ key: () => 'toys/all' }), async (agent) => agent, { parameters: [Headers('user-agent')] });
+    const controller = oneRoute(cached({ key: () => 'toys/all' }), async (agent) => agent, {
+      parameters: [Headers('user-agent')],
+    });
 
-    expect(await visit(await start({ controllers: [controller], cache: { ignoreHeaders: ['*'] } }))).toBe('ann bob ann!');
+    expect(await visit(await start({ controllers: [controller], cache: { ignoreHeaders: ['*'] } }))).toBe(
+      'ann bob ann!',
+    );
+  });
+
+  it.each<[string, Record<string, unknown>, string]>([
+    ['a list with zeros', { ann: [0, 1], bob: [0, 2] }, 'ann bob ann!'],
+    ['lists with the same text', { ann: ['a,b', 'c'], bob: ['a', 'b,c'] }, 'ann bob ann!'],
+    ['objects with their own text', { ann: { toString: () => 'a' }, bob: { toString: () => 'b' } }, 'ann bob ann!'],
+    ['a list with a missing part', { ann: ['acme', undefined], bob: ['acme', undefined] }, 'ann bob ann'],
+    ['an empty list', { ann: [], bob: [] }, 'ann bob ann'],
+    ['plain objects', { ann: { id: 1 }, bob: { id: 2 } }, 'ann bob ann'],
+    ['false', { ann: false, bob: false }, 'ann bob ann'],
+    ['NaN', { ann: NaN, bob: NaN }, 'ann bob ann'],
+  ])('keep the users of a private route apart if user returns %s', async (_, ids, expected) => {
+    const user = (request: Request) => ids[agentOf(request) ?? ''];
+    const controller = oneRoute(
+      cached({ scope: 'private', user: user as never }),
+      async (request) => agentOf(request),
+      { parameters: [Req()] },
+    );
+
+    expect(await visit(await start({ controllers: [controller] }))).toBe(expected);
   });
 
   it('still include a header that selects a tenant in an async store', async () => {

@@ -103,7 +103,7 @@ export function keyAtCall(runtime: CacheRuntime, route: Route, found: RequestKey
     const user = userOf(options, request);
     advice.privateRequest(options, user);
     if (user === undefined) return bypass('user');
-    key = variantOf(key, `user=${JSON.stringify(user)}`);
+    key = variantOf(key, `user=${user}`);
   }
   const translated = keyForLanguage(key, request);
   if (translated === undefined) return bypass('name');
@@ -183,10 +183,13 @@ function inputsOf(
   return [...parameters.map((each) => (isPartOfRequest(context, each) ? undefined : each)), inputs?.(request)];
 }
 
+/** Returns the user's ID in an unambiguous form, or undefined if a part of it is missing. */
 function userOf(options: CachedOptions, request: IncomingRequest): string | undefined {
-  const user = options.user?.(request) ?? '';
-  const text = String(user);
-  return text === '' || text.length > userLengthMax ? undefined : text;
+  const parts = [options.user?.(request)].flat();
+  const texts = parts.map((part) => (part || part === 0 ? String(part) : ''));
+  // An object without its own text would be the same for all users.
+  if (texts.length === 0 || texts.some((text) => text === '' || text.startsWith('[object '))) return undefined;
+  return texts.join('').length > userLengthMax ? undefined : JSON.stringify(texts);
 }
 
 /**

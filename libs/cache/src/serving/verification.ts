@@ -84,7 +84,7 @@ export async function verify(runtime: CacheRuntime, entry: Entry<Payload>, reque
     counters.mismatches += 1;
     logger.error(
       `The cached value of ${JSON.stringify(baseOf(key))} differs from a fresh load${path === '' ? '' : ` at ${path}`}, although nothing was invalidated. ` +
-        'Either a write does not invalidate this key, or the value changes by itself, as a timestamp does. The entry was removed',
+        'Either a write does not invalidate this key, or the value depends on something outside the key, such as the caller, or it changes by itself, as a timestamp does. The entry was removed',
     );
     config.onMismatch?.({ key: baseOf(key), path });
   };
