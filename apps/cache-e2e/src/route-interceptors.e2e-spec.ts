@@ -251,7 +251,7 @@ function toys({
 
       expect([bodies, open]).toEqual([Array(4).fill(expected), 0]);
       expect(emitted).toBeLessThanOrEqual(4 * 3);
-      expect(warnings).toEqual([expect.stringContaining('did not emit one value')]);
+      expect(warnings).toEqual([expect.stringContaining('did not complete immediately after one value')]);
     });
 
     it.each<[string, number, Operator]>([

@@ -37,7 +37,7 @@ import { currentCall, RouteCall } from './route-call.js';
  *   It logs a warning that names the value. If no response depends on the value, list it in the module's option
  *   `ignoreLocals`. The cache reads through proxies, so their traps are called. It ignores a string that differs at each
  *   read, such as a span's ID.
- * - The method returns an observable that does not emit one value and complete at once, or an empty result for HEAD.
+ * - The method returns an observable that does not complete immediately after one value, or an empty result for HEAD.
  *
  * Requests that were waiting for such a result each call the method themselves. Such a call is not a load, so
  * `fillTimeoutMs` does not limit it.

@@ -11,11 +11,11 @@ import {
 /** The most values that are kept for the interceptors, which cannot end an observable before they have subscribed. */
 const earlyValuesMax = 10_000;
 
-/** Stands for an observable that has emitted too many values at once. It may be endless, so it was unsubscribed. */
+/** Stands for an observable that has emitted too many values immediately. It may be endless, so it was unsubscribed. */
 export const overflow = Symbol('overflow');
 
 /**
- * Resolves with the value of an observable that emits one and completes at once. Interceptors may depend on the timing
+ * Resolves with the value if the observable completes immediately after one. Interceptors may depend on the timing
  * of any other, or end it early, so this function then resolves with an observable that continues it from its start, or
  * with {@link overflow}.
  *

@@ -296,7 +296,7 @@ describe.each(adapters)('a request for a cached route on %s', (_, adapter) => {
     const [first, second] = [await get('/toys'), await get('/toys')];
 
     expect([first.body, second.body, isHit(second)]).toEqual([body, body, hasHits]);
-    expect(warnings).toEqual(hasHits ? [] : [expect.stringContaining('did not emit one value')]);
+    expect(warnings).toEqual(hasHits ? [] : [expect.stringContaining('did not complete immediately after one value')]);
   });
 
   describe('whose entry has expired', () => {

@@ -15,7 +15,7 @@ export interface Route {
   readonly customArguments: readonly number[];
   readonly hasOtherInterceptors: boolean;
   readonly hasLaterInterceptors: boolean;
-  /** Whether the latest load returned an observable that did not emit one value and complete at once. */
+  /** Whether the latest load returned an observable that did not complete immediately after one value. */
   isStreaming: boolean;
   /** Returns the stores of nestjs-cls and of each `AsyncLocalStorage` that is a provider, by provider. */
   asyncStores(): readonly (readonly [name: string, store: unknown])[];

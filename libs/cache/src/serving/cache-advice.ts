@@ -46,7 +46,7 @@ export class CacheAdvice {
   streamingHandler(route: string): void {
     this.once(
       `stream ${route}`,
-      `A response of ${route} was not cached, because the method's observable did not emit one value and complete at once. ` +
+      `A response of ${route} was not cached, because the method's observable did not complete immediately after one value. ` +
         'Reduce it to one value in the method, for example with first(), last() or toArray()',
     );
   }
