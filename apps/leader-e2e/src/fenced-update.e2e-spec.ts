@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Injectable } from '@nestjs/common';
-import { type Fence, LeaderCron, LeaderJobs } from '@quorumkit/leader';
+import { type JobRun, LeaderCron, LeaderJobs } from '@quorumkit/leader';
 import { Test } from '@nestjs/testing';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
@@ -22,7 +22,7 @@ class Prices {
   }
 
   @LeaderCron('0 6 * * *', { name: 'reprice' })
-  async reprice(fence: Fence) {
+  async reprice({ fence }: JobRun) {
     const { rowCount } = await this.pool.query('UPDATE toys SET price = $1, term = $2 WHERE name = $3 AND term <= $2', [
       await supplierPrice('tux'),
       fence.term,
@@ -62,7 +62,7 @@ class Prices {
     };
     const overtaken = async () => {
       supplierPrice = async () => 13;
-      await module.get(Prices).reprice({ group: 'main', term: 2 });
+      await module.get(Prices).reprice({ fence: { group: 'main', term: 2 } } as JobRun);
       return 14;
     };
 

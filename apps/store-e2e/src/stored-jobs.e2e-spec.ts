@@ -11,7 +11,6 @@ import { NestFactory } from '@nestjs/core';
 import {
   type Election,
   electionToken,
-  type Fence,
   type GroupSettings,
   type JobRun,
   LeaderCron,
@@ -41,7 +40,7 @@ class Digests {
   readonly calls: Pick<JobRun, 'id' | 'data'>[] = [];
 
   @LeaderJob('digest')
-  send(_fence: Fence, _signal: AbortSignal, { id, data }: JobRun): void {
+  send({ id, data }: JobRun): void {
     this.calls.push({ id, data });
   }
 }
@@ -51,7 +50,7 @@ class Mails {
   readonly sent: unknown[] = [];
 
   @LeaderJob('mail')
-  send(_fence: Fence, _signal: AbortSignal, { data }: JobRun): void {
+  send({ data }: JobRun): void {
     this.sent.push(data);
   }
 }
@@ -61,7 +60,7 @@ class RetriedMails {
   readonly calls: Pick<JobRun, 'data' | 'attempt'>[] = [];
 
   @LeaderJob('mail', { retries: 5, retryDelayMs: 8000, retryDelayMaxMs: 60_000 })
-  send(_fence: Fence, _signal: AbortSignal, { data, attempt }: JobRun): void {
+  send({ data, attempt }: JobRun): void {
     this.calls.push({ data, attempt });
   }
 }

@@ -8,6 +8,7 @@ import { freePort } from './testing/free-port.js';
 import { Body, Controller, Get, Module, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import {
+  type JobRun,
   type CommittedEntry,
   ForwardToLeader,
   InjectReplicatedLog,
@@ -101,7 +102,7 @@ class Mailing {
   constructor(private readonly readers: Readers) {}
 
   @LeaderCron('0 8 * * 1-5', { name: 'digest', timeZone: 'Europe/Berlin', graceMs: 120_000 })
-  async digest(fence: Fence, signal: AbortSignal) {
+  async digest({ signal, fence }: JobRun) {
     for (const reader of await this.readers.all()) {
       signal.throwIfAborted(); // throws two minutes after leadership has ended
       await this.readers.mail(reader, fence);

@@ -5,7 +5,6 @@ import { NestFactory } from '@nestjs/core';
 import {
   type Election,
   electionToken,
-  type Fence,
   type JobRun,
   LeaderCron,
   LeaderGroups,
@@ -35,19 +34,19 @@ const onRequest = { disabled: true, retries: 3, retryDelayMs: 0 };
 class Work {
   /** Runs until the test calls the process's `open` method, or the job's signal is aborted. */
   @LeaderCron('0 0 1 1 *', { name: 'long', ...onRequest, graceMs: 120_000 })
-  async long(_: Fence, signal: AbortSignal, { attempt }: JobRun): Promise<void> {
+  async long({ signal, attempt }: JobRun): Promise<void> {
     report(`long #${attempt}`);
     await once(gate, 'open', { signal });
   }
 
   @LeaderCron('0 0 1 1 *', { name: 'heavy', ...onRequest })
-  heavy(_: Fence, __: AbortSignal, { attempt }: JobRun): void {
+  heavy({ attempt }: JobRun): void {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500);
     report(`heavy #${attempt}`);
   }
 
   @LeaderJob('digest')
-  digest(_: Fence, __: AbortSignal, { id, data }: JobRun<string>): void {
+  digest({ id, data }: JobRun<string>): void {
     report(`digest ${id} ${data}`);
   }
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { type Fence, LeaderCron, LeaderJob, LeaderJobs, LeaderJobsModule } from '@quorumkit/leader';
+import { type JobRun, LeaderCron, LeaderJob, LeaderJobs, LeaderJobsModule } from '@quorumkit/leader';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
@@ -20,7 +20,7 @@ class Jobs {
   index(): void {}
 
   @LeaderJob('sync')
-  async sync(_: Fence, signal: AbortSignal): Promise<void> {
+  async sync({ signal }: JobRun): Promise<void> {
     await once(signal, 'abort');
   }
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { type Fence, LeaderCron, LeaderJob, LeaderJobs, LeaderJobsModule } from '@quorumkit/leader';
+import { type JobRun, LeaderCron, LeaderJob, LeaderJobs, LeaderJobsModule } from '@quorumkit/leader';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
@@ -18,7 +18,7 @@ class Reports {
   write(): void {}
 
   @LeaderJob('sync')
-  async sync(_: Fence, signal: AbortSignal): Promise<void> {
+  async sync({ signal }: JobRun): Promise<void> {
     await once(signal, 'abort');
   }
 

@@ -1,7 +1,7 @@
 import type { StoredRow } from './core/job-record.js';
-import type { JobEnded, JobRow, JobRun } from './job-views.js';
+import type { JobEnded, JobRow, RunDescription } from './job-views.js';
 
-export type ObservedRun = JobRun & {
+export type ObservedRun = RunDescription & {
   /** The job's name. For a schedule that was created at run time, it is the name of its `@LeaderJob` handler. */
   readonly job: string;
   readonly recorded: boolean;

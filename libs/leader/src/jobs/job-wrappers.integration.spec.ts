@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { type Instance, onEachEngine } from '../../test/jobs/job-instances.js';
 import { until } from '../../test/until.js';
-import type { Fence } from '../group/election/election.js';
 import type { JobAttempt, JobRow, JobRun } from './job-views.js';
 import { AroundJob } from './nest/around-job.decorator.js';
 import { LeaderCron, type LeaderCronOptions } from './nest/leader-cron.decorator.js';
@@ -24,7 +23,7 @@ function heldJob(options: LeaderCronOptions, usesSignal: boolean) {
     }
 
     @LeaderCron('0 0 1 1 *', { name: 'report', disabled: true, ...options })
-    report(_: Fence, signal: AbortSignal, { attempt }: JobRun) {
+    report({ signal, attempt }: JobRun) {
       events.push(`method #${attempt}${usesSignal && signal.aborted ? ' aborted' : ''}`);
     }
   }

@@ -69,7 +69,7 @@ describe('jobs under LeaderTestingModule', () => {
     }
 
     @LeaderJob('digest')
-    digest(_fence: unknown, _signal: AbortSignal, { id }: JobRun<null>): void {
+    digest({ id }: JobRun<null>): void {
       if (id === 'bad') throw new Error('no address');
     }
 
@@ -100,7 +100,7 @@ describe('jobs under LeaderTestingModule', () => {
       });
 
     expect(logger.error).toHaveBeenCalledWith(
-      'Jobs.nightly failed: no paper',
+      'Jobs.nightly (job "nightly") failed on attempt 1 and will be retried: no paper',
       expect.stringContaining(' at '),
       'LeaderModule',
     );

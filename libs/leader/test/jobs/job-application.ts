@@ -12,6 +12,7 @@ import type { JobSettings } from '../../src/jobs/nest/job-settings.js';
 import { LeaderCron, type LeaderCronOptions } from '../../src/jobs/nest/leader-cron.decorator.js';
 import { LeaderJobs } from '../../src/jobs/nest/leader-jobs.js';
 import { simulatedStore } from '../log-store/simulated-store.js';
+import type { JobRun } from '../../src/jobs/job-views.js';
 
 export let clock: ManualClock;
 export let app: TestingModule | undefined;
@@ -35,9 +36,9 @@ afterEach(stop);
 export function provider(decorator: JobDecorator, method: JobMethod = nothing): Type {
   class Reports {
     @decorator
-    write(...[fence, signal, run]: Parameters<JobMethod>): unknown {
+    write(run: JobRun): unknown {
       calls.push(`${run.id === undefined ? '' : `${run.id} `}${timeOf(run.dueAt)} #${run.attempt}`);
-      return method(fence, signal, run);
+      return method(run);
     }
   }
   return Reports;

@@ -1,5 +1,4 @@
 import { Test, type TestingModule } from '@nestjs/testing';
-import type { JobMethod } from '../../src/jobs/nest/job-method.js';
 import { LeaderJob } from '../../src/jobs/nest/leader-job.decorator.js';
 import { LeaderJobs } from '../../src/jobs/nest/leader-jobs.js';
 import type { SharedLog, SharedLogEngine, Slot } from '../../src/log-store/shared-log.js';
@@ -10,6 +9,7 @@ import { freePort } from '../../src/testing/free-port.js';
 import { ManualClock } from '../../src/testing/manual-clock.js';
 import { afterTest } from '../after-test.js';
 import { memoryEngine } from '../http/memory-engine.js';
+import type { JobRun } from '../../src/jobs/job-views.js';
 
 export const leaseMs = 4000;
 
@@ -47,7 +47,7 @@ export class RestorableGroup {
     const { clock, events } = this;
     class Bills {
       @LeaderJob('bill', { retries: 1, graceMs: 100_000 })
-      async bill(...[, signal, { attempt, data }]: Parameters<JobMethod>): Promise<void> {
+      async bill({ signal, attempt, data }: JobRun): Promise<void> {
         const aborted = (): void => void events.push(`${id} is aborted`);
         events.push(`${id} starts #${attempt}`);
         signal.addEventListener('abort', aborted);

@@ -31,7 +31,7 @@ export function placeJobs(
   { id, clock, election, replica, send }: Host,
 ): { jobs: GroupJobs; scheduled: ScheduledJobs; extension: GroupExtension } {
   const jobs = new GroupJobs(replica, 'main', election);
-  const defaults = { intervalMs: 1000, options: {}, run: nothing, takesSignal: true, registeredAs: undefined };
+  const defaults = { intervalMs: 1000, options: {}, run: nothing, registeredAs: undefined };
   const intervals = all.filter(({ on = [id] }) => on.includes(id)).map((job) => ({ ...defaults, ...job }));
   const logger = { log: nothing, warn: nothing, error: nothing };
   const scheduled = new ScheduledJobs({ intervals, crons: [] }, { clock, jobs }, undefined, logger);

@@ -37,7 +37,7 @@ class ShiftedClock extends SystemClock {
 
 class EverySecond {
   @LeaderCron('* * * * * *', { name: 'job-0', retries: 1, retryDelayMs: 0, historyMax: 1000 })
-  async run(_fence: unknown, _signal: unknown, { dueAt, attempt }: JobRun): Promise<void> {
+  async run({ dueAt, attempt }: JobRun): Promise<void> {
     notifyParent({ call: { dueAt: dueAt.getTime(), attempt, at: Date.now() } });
     await sleep(100);
   }

@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Fence, type JobRun, LeaderCron, LeaderJob } from '@quorumkit/leader';
+import { type JobRun, LeaderCron, LeaderJob } from '@quorumkit/leader';
 import type { CallEvent } from './job-protocol.js';
 
 const options = { retries: 1, retryDelayMs: 0, historyMax: 1000 };
@@ -20,7 +20,7 @@ export class Digests {
   runs = 0;
 
   @LeaderJob('digest', options)
-  async send(_fence: Fence, _signal: AbortSignal, run: JobRun<{ userId: number }>): Promise<void> {
+  async send(run: JobRun<{ userId: number }>): Promise<void> {
     this.runs++;
     logCall(run.id, run, 'start');
     await sleep(10);
@@ -30,14 +30,14 @@ export class Digests {
 
 export class HeavyJobs {
   @LeaderCron('*/15 * * * * *', { name: 'long', ...options, graceMs: 20_000 })
-  async long(_fence: Fence, signal: AbortSignal, run: JobRun): Promise<void> {
+  async long(run: JobRun): Promise<void> {
     logCall('long', run, 'start');
-    await sleep(10_000, undefined, { signal });
+    await sleep(10_000, undefined, { signal: run.signal });
     logCall('long', run, 'end');
   }
 
   @LeaderCron('*/20 * * * * *', { name: 'blocking', ...options })
-  block(_fence: Fence, _signal: AbortSignal, run: JobRun): void {
+  block(run: JobRun): void {
     logCall('blocking', run, 'start');
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
     logCall('blocking', run, 'end');

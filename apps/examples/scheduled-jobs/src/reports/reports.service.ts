@@ -1,5 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
-import { type Fence, type JobRun, LeaderCron } from '@quorumkit/leader';
+import { type JobRun, LeaderCron } from '@quorumkit/leader';
 
 @Injectable()
 export class ReportsService {
@@ -8,7 +8,7 @@ export class ReportsService {
   // The job is due every two seconds, and only the leader runs it.
   // Without the `retries` option, each due time runs at most once.
   @LeaderCron('*/2 * * * * *', { name: 'report' })
-  writeReport(_fence: Fence, _signal: AbortSignal, run: JobRun): void {
+  writeReport(run: JobRun): void {
     this.logger.log(`Wrote the report for ${run.dueAt.toISOString()}`);
   }
 }

@@ -19,7 +19,7 @@ class Reports {
   failures = 0;
 
   @LeaderCron('0 3 29 2 *', { name: 'report', retries: 1, retryDelayMs: 1 })
-  write(_fence: unknown, _signal: unknown, { attempt }: JobRun): void {
+  write({ attempt }: JobRun): void {
     if (attempt <= this.failures) throw new Error('no paper');
   }
 }
@@ -118,7 +118,7 @@ it('job metrics count a stored job that no longer has a handler as "unassigned" 
 it('job metrics report a @LeaderJob handler as failing while any of its schedules fails, even if another succeeded later', async () => {
   class Tenants {
     @LeaderJob('report')
-    write(_fence: unknown, _signal: unknown, { id }: JobRun): void {
+    write({ id }: JobRun): void {
       if (id === 'broken') throw new Error('no paper');
     }
   }

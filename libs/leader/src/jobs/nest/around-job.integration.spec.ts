@@ -274,8 +274,8 @@ describe.each<[string, (wait: () => Promise<void>, method: JobMethod) => [Wrap, 
 ])('a wrapper that waits %s next() has the same effect as a wait in the method', (_, arrange) => {
   const methods: [string, JobMethod][] = [
     ['ignores its signal', nothing],
-    ['reads its signal', (_, signal) => void calls.push(`aborted: ${signal.aborted}`)],
-    ['throws on an abort', (_, signal) => signal.throwIfAborted()],
+    ['reads its signal', ({ signal }) => void calls.push(`aborted: ${signal.aborted}`)],
+    ['throws on an abort', ({ signal }) => signal.throwIfAborted()],
     ['fails', fail],
   ];
   const resign = () => finished(election().resign());

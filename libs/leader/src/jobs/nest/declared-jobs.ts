@@ -1,7 +1,8 @@
 import { inspect } from 'node:util';
-import { type Found, marksOf, parameterCountOf } from '../../nest/decorators/method-marks.js';
+import { type Found, marksOf } from '../../nest/decorators/method-marks.js';
 import { CronCalendar } from '../calendar/cron-calendar.js';
 import { cronJobOf } from './cron-job.js';
+import { signatureProblem } from './job-method.js';
 import { type JobOptions, jobOptionProblems, longIntervalWarning } from './job-options.js';
 import { type JobSettings, withSettings } from './job-settings.js';
 import { type LeaderCronMetadata, leaderCronMetadata } from './leader-cron.decorator.js';
@@ -40,6 +41,7 @@ export class DeclaredJobs {
 
   get problems(): readonly string[] {
     return [
+      ...messagesOf(this.all, signatureProblem),
       ...messagesOf(this.intervals, intervalProblem),
       ...messagesOf(this.crons, cronProblem),
       ...messagesOf(this.all, jobOptionProblems),
@@ -50,7 +52,7 @@ export class DeclaredJobs {
   /** Adds the jobs of one method, and returns the problems of applying the module's `jobs` option to them. */
   collect(instance: object, name: string, where: string, run: ScheduledMethod['run']): readonly string[] {
     this.byProvider.set(instance, [...(this.byProvider.get(instance) ?? []), where]);
-    const method = { name: where, run, takesSignal: parameterCountOf(instance, name) >= 2 };
+    const method = { name: where, run };
     const allProblems: string[] = [];
     const found = <M extends { readonly group: string | undefined; readonly options: JobOptions }>(
       metadata: symbol,

@@ -42,9 +42,9 @@ export class DeclaredMethod implements Declaration {
     return this.job.isFired;
   }
 
-  call(...[started, settled]: Parameters<RunnableJob['call']>): (abort: AttemptAbort) => void {
+  call(...[started, settled, willRetry]: Parameters<RunnableJob['call']>): (abort: AttemptAbort) => void {
     const { attempt, key, startedAt, dueAt } = started.row;
     if (attempt === 1 && key === undefined) this.timing.tick?.(new Date(startedAt ?? dueAt));
-    return this.job.attempt(started, settled);
+    return this.job.attempt(started, settled, willRetry);
   }
 }

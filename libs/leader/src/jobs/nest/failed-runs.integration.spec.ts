@@ -54,8 +54,12 @@ it('each failed attempt is logged once with the frames of its cause, which are n
   const { row, logged } = await failWith(error);
 
   const text = 'not sent; caused by: no street';
-  const call = [`Reports.write failed: ${text}`, `${error.stack}\nCaused by: ${cause.stack}`, 'LeaderModule'];
-  expect(logged).toEqual([call, call]);
+  const call = (attempt: string): string[] => [
+    `Reports.write (job "report") failed on attempt ${attempt}: ${text}`,
+    `${error.stack}\nCaused by: ${cause.stack}`,
+    'LeaderModule',
+  ];
+  expect(logged).toEqual([call('1 and will be retried'), call('2 and will not be retried')]);
   expect(row.error).toBe(text);
   expect(row.stack).not.toMatch(/no street|readAddress/);
 });

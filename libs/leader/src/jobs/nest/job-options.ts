@@ -55,9 +55,9 @@ export interface JobOptions {
    * this long for the run. Range: 0 to 366 days. Default: the module's `jobs.graceMs`. If neither is set, the signal is
    * aborted immediately and a shutdown waits up to 25 s.
    *
-   * A method counts as using its signal if it reads one of the signal's properties, or passes the signal to a function
-   * that does. If such a method returns after the abort, the outcome is `interrupted`, because it may have stopped
-   * early. On Bun and Deno, declaring the parameter already counts as using the signal.
+   * A method counts as using its signal if it checks or listens to `run.signal`, or passes it to a function that does.
+   * If such a method returns after the abort, the outcome is `interrupted`, because it may have stopped early. Copying
+   * or logging `run` does not count. On Bun and Deno, every read of `run.signal` counts, also by a copy.
    */
   readonly graceMs?: number;
   /**

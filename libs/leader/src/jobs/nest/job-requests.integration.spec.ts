@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { INestApplication, INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import type { Election, Fence } from '../../group/election/election.js';
+import type { Election } from '../../group/election/election.js';
 import type { JobRun } from '../job-views.js';
 import { backlogRequestsMax } from '../requests/request-log.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
@@ -24,7 +24,7 @@ let engine: SharedLogEngine;
 
 class Mailer {
   @LeaderJob('mail')
-  send(_: Fence, __: AbortSignal, { id, data }: JobRun<string>): void {
+  send({ id, data }: JobRun<string>): void {
     sent.push(`${id} ${data}`);
   }
 }

@@ -12,6 +12,7 @@ import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { LeaderCron } from './leader-cron.decorator.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
 import { until } from '../../../test/until.js';
+import type { JobRun } from '../job-views.js';
 
 const ran = new Map<string, number>();
 const count = (name: string): void => void ran.set(name, (ran.get(name) ?? 0) + 1);
@@ -40,7 +41,7 @@ class Jobs {
   fence: Fence | undefined;
 
   @LeaderCron('jobs', CronExpression.EVERY_DAY_AT_3AM, { name: 'report', timeZone: 'Europe/Berlin' })
-  nightlyReport(fence: Fence): void {
+  nightlyReport({ fence }: JobRun): void {
     this.fence = fence;
     count('report');
   }

@@ -1,5 +1,4 @@
-import { markMethod } from '../../nest/decorators/method-marks.js';
-import type { JobDecorator } from './job-method.js';
+import { type JobDecorator, markJob } from './job-method.js';
 import type { JobOptions } from './job-options.js';
 
 export const leaderCronMetadata = Symbol.for('@quorumkit/leader:leader-cron');
@@ -38,8 +37,7 @@ export interface LeaderCronMetadata {
  * throws, the error is logged and the job runs again at its next due time. `@Cron`'s `waitForCompletion: true` is
  * accepted and changes nothing, and `false` is a compile error.
  *
- * The method receives the term's fencing token, a signal that is aborted when leadership ends, and a `JobRun` with the
- * due time and the attempt number.
+ * The method receives a `JobRun` with the due time, the attempt number, an abort signal and the fencing token.
  *
  * Each due time gets exactly one outcome in the group's log, which you can read with `LeaderJobs`. An attempt belongs
  * to the process that started it. No other attempt starts until it has ended, or until its process has died or has been
@@ -66,8 +64,8 @@ export interface LeaderCronMetadata {
  * @example
  * ```ts
  * @LeaderCron('0 3 * * *', { name: 'nightly', retries: 3 })
- * async nightly(fence: Fence, signal: AbortSignal, run: JobRun) {
- *   await this.reports.write(run.dueAt, { signal });
+ * async nightly(run: JobRun) {
+ *   await this.reports.write(run.dueAt, { signal: run.signal });
  * }
  * ```
  */
@@ -89,5 +87,5 @@ export function LeaderCron(
     string,
     LeaderCronOptions?,
   ];
-  return markMethod(leaderCronMetadata, { group, expression, options } satisfies LeaderCronMetadata);
+  return markJob(leaderCronMetadata, { group, expression, options } satisfies LeaderCronMetadata);
 }

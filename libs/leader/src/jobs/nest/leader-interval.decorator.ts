@@ -1,5 +1,4 @@
-import { markMethod } from '../../nest/decorators/method-marks.js';
-import type { JobDecorator } from './job-method.js';
+import { type JobDecorator, markJob } from './job-method.js';
 import type { JobOptions } from './job-options.js';
 
 export const leaderIntervalMetadata = Symbol.for('@quorumkit/leader:leader-interval');
@@ -21,7 +20,7 @@ export interface LeaderIntervalMetadata {
  * The interval can be any number above 0, even several months. Other values stop the startup with an
  * `InvalidOptionsError`.
  *
- * The method receives the term's fencing token and a signal that is aborted when leadership ends.
+ * The method receives a `JobRun`, whose signal is aborted when leadership ends.
  *
  * Across a leader change, the method is not guaranteed to run exactly once per interval. With `record: true`, the job
  * is instead due at fixed times regardless of which member leads, like a `@LeaderCron` job. An interval of one hour
@@ -41,7 +40,7 @@ export function LeaderInterval(
     number,
     LeaderIntervalOptions?,
   ];
-  return markMethod(leaderIntervalMetadata, {
+  return markJob(leaderIntervalMetadata, {
     group,
     intervalMs,
     options: options ?? {},

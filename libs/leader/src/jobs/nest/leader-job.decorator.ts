@@ -1,7 +1,6 @@
 import { inspect } from 'node:util';
 import { isJobId } from '../request-rules.js';
-import { markMethod } from '../../nest/decorators/method-marks.js';
-import type { HandlerDecorator } from './job-method.js';
+import { type HandlerDecorator, markJob } from './job-method.js';
 import { type JobOptions, isWholeWithin } from './job-options.js';
 
 export const leaderJobMetadata = Symbol.for('@quorumkit/leader:leader-job');
@@ -33,7 +32,7 @@ export interface LeaderJobMetadata {
  * Declares a handler, which is a job without a schedule of its own. Create its schedules at run time with
  * `LeaderJobs.schedule`. Each of their due times gets one recorded outcome, as with `@LeaderCron`.
  *
- * The method's third argument is a `JobRun` with the schedule's `id` and `data`.
+ * The method receives a `JobRun` with the schedule's `id` and `data`.
  *
  * Runs of the same schedule do not overlap, unless a process is silent for 30 s, or an attempt outlasts both its
  * `timeoutMs` and its leadership.
@@ -53,7 +52,7 @@ export function LeaderJob(
     string,
     LeaderJobOptions?,
   ];
-  return markMethod(leaderJobMetadata, {
+  return markJob(leaderJobMetadata, {
     group,
     options: { ...options, name, record: true },
   } satisfies LeaderJobMetadata);

@@ -5,7 +5,6 @@ import { SchedulerRegistry } from '@nestjs/schedule';
 import type { TestingModule } from '@nestjs/testing';
 import { CronTime } from 'cron';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
-import type { Fence } from '../../group/election/election.js';
 import type { JobEnded } from '../job-views.js';
 import type { JobMethod } from './job-method.js';
 import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
@@ -27,10 +26,11 @@ import {
   stop,
   timeOf,
 } from '../../../test/jobs/job-application.js';
+import type { JobRun } from '../job-views.js';
 
 describe('a job whose runs are recorded in the history', () => {
   it('has a single history row for a run that fails twice and then succeeds', async () => {
-    const flaky: JobMethod = (_, __, { attempt }) => (attempt < 3 ? Promise.reject(new Error('no paper')) : sleep(500));
+    const flaky: JobMethod = ({ attempt }) => (attempt < 3 ? Promise.reject(new Error('no paper')) : sleep(500));
     await start([everyTenSeconds({ retries: 3, retryDelayMs: 2000 }, flaky)]);
 
     await clock.advance(11_000);
@@ -74,7 +74,7 @@ describe('a job whose runs are recorded in the history', () => {
   it('fails at its timeout, and starts no further attempt until the timed-out method has settled', async () => {
     const signals: AbortSignal[] = [];
     await start([
-      everyTenSeconds({ timeoutMs: 1000, retries: 1 }, (_, signal) => (signals.push(signal), sleep(15_000))),
+      everyTenSeconds({ timeoutMs: 1000, retries: 1 }, ({ signal }) => (signals.push(signal), sleep(15_000))),
     ]);
 
     await clock.advance(30_100);
@@ -117,7 +117,7 @@ describe('a job whose runs are recorded in the history', () => {
 
   it.each<[string, JobMethod, string]>([
     ['ends in time', () => sleep(2000), 'done #1'],
-    ['throws on its abort signal', (_, signal) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
+    ['throws on its abort signal', ({ signal }) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
     ['hangs', () => new Promise(nothing), 'done #2'],
   ])(
     'is retried after a restart only if the shutdown interrupted its run (case: the method %s)',
@@ -254,14 +254,14 @@ describe('a job method that returns early when its AbortSignal fires at shutdown
   }
   class Plain {
     @LeaderCron(tenSeconds, { name: 'report', retries: 1 })
-    write(_: Fence, signal: AbortSignal) {
+    write({ signal }: JobRun) {
       return work(signal);
     }
   }
   class BelowAWrapper {
     @LeaderCron(tenSeconds, { name: 'report', retries: 1 })
     @Wrapped
-    write(_: Fence, signal: AbortSignal) {
+    write({ signal }: JobRun) {
       return work(signal);
     }
   }
@@ -305,7 +305,7 @@ describe('an @OnJobEnded hook', () => {
     // A job with `record: false` uses a real timer instead of the manual clock, so trigger it directly.
     while (calls.length < 2) await finished(Promise.resolve(cron.fireOnTick()).then(() => sleep(1)));
 
-    const event = { group: 'main', name: 'report', attempt: 1, dueAt: expect.any(Date) };
+    const event = { group: 'main', name: 'report', attempt: 1, dueAt: expect.any(Date), willRetry: false };
     expect(ended.slice(0, 2)).toEqual([
       { ...event, outcome: 'failed', error },
       { ...event, outcome: 'done', error: undefined },

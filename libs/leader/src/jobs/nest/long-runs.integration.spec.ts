@@ -27,7 +27,7 @@ const election = (): Election => (app as TestingModule).get(electionToken());
 /** Creates a job method that sleeps for `count` seconds, one at a time, and returns early if its signal is aborted. */
 const steps =
   (count: number): JobMethod =>
-  async (_, signal) => {
+  async ({ signal }) => {
     for (let step = 0; step < count && !signal.aborted; step++) await sleep(1000);
   };
 

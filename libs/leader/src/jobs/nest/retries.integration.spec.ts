@@ -54,7 +54,7 @@ it.each([NonRetryableError, UnknownUserError])(
   'a run that throws %p fails without its remaining retries, and the next due time still runs',
   async (errorClass) => {
     await start([
-      everyTenSeconds({ retries: 5 }, (_, __, { attempt }) => {
+      everyTenSeconds({ retries: 5 }, ({ attempt }) => {
         throw attempt === 1 ? new Error('no paper') : new errorClass('no such user');
       }),
     ]);
@@ -78,15 +78,12 @@ describe('a run whose first four attempts have thrown', () => {
   ])('keeps the details across a restart if the fifth %s', async (_, last, expected, stack) => {
     let running: unknown;
     let current: JobRow | null | undefined;
-    const job = everyTenSeconds(
-      { retries: 4, retryDelayMs: 10, timeoutMs: 1000 },
-      async (_fence, _signal, { attempt }) => {
-        if (attempt < 5) throw new Error(`jam ${attempt}`);
-        [running] = await jobs.history('report');
-        current = (await jobs.list())[0]?.current;
-        return last();
-      },
-    );
+    const job = everyTenSeconds({ retries: 4, retryDelayMs: 10, timeoutMs: 1000 }, async ({ attempt }) => {
+      if (attempt < 5) throw new Error(`jam ${attempt}`);
+      [running] = await jobs.history('report');
+      current = (await jobs.list())[0]?.current;
+      return last();
+    });
     await start([job]);
 
     await clock.advance(13_000);

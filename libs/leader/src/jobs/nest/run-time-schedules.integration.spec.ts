@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { Fence } from '../../group/election/election.js';
 import type { JobRun } from '../job-views.js';
 import type { JobDecorator, JobMethod } from './job-method.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
@@ -31,7 +30,7 @@ describe('a job schedule that is created at run time', () => {
     const seen: unknown[] = [];
     class Digests {
       @LeaderJob('report')
-      send(_fence: Fence, _signal: AbortSignal, { id, data }: JobRun<{ userId: number }>) {
+      send({ id, data }: JobRun<{ userId: number }>) {
         seen.push([id, data.userId++]);
       }
     }
@@ -160,7 +159,7 @@ describe('a one-off job run', () => {
   });
 
   it('can schedule the next run from within its own handler', async () => {
-    const again: JobMethod = async (_, __, { dueAt }) => {
+    const again: JobMethod = async ({ dueAt }) => {
       if (calls.length < 3) await jobs.schedule('report', { id: 'a', at: new Date(dueAt.getTime() + 1000) });
       await sleep(2000);
     };
@@ -191,7 +190,7 @@ describe('replacing a job schedule', () => {
   const nextWeek = at(7 * 86_400_000);
   let seen: unknown[];
   beforeEach(() => void (seen = []));
-  const failing: JobMethod = (_, __, { data }) => {
+  const failing: JobMethod = ({ data }) => {
     seen.push(data);
     throw new Error('declined');
   };
@@ -251,10 +250,10 @@ describe('replacing a job schedule', () => {
   ])(
     "from within its own run does not cancel that run's retries, even if the new %s schedule is due before them",
     async (_, timing) => {
-      const step: JobMethod = async (fence, signal, run) => {
+      const step: JobMethod = async (run) => {
         if (run.data === 'second') return;
         await jobs.schedule('report', { id: 'a', ...timing, data: 'second' } as ScheduleOptions);
-        failing(fence, signal, run);
+        failing(run);
       };
       await start([handler({ retries: 2, retryDelayMs: 5000 }, step)]);
 
@@ -280,7 +279,7 @@ describe('replacing a job schedule', () => {
 });
 
 describe('a job run that waits for a concurrency slot', () => {
-  const hanging: JobMethod = (_, __, { id }) => (id === 'healthy' ? undefined : sleep(30_000));
+  const hanging: JobMethod = ({ id }) => (id === 'healthy' ? undefined : sleep(30_000));
 
   it('is recorded as missed once it is more than catchUpMs late', async () => {
     await start([handler({ concurrency: 1, catchUpMs: 3000 }, () => sleep(8000))]);
@@ -328,7 +327,7 @@ describe('pausing a job', () => {
   it.each([undefined, 'a'])(
     'with hold: true defers a pending retry and a due one-off run until resume(), instead of discarding them (paused schedule id: %p)',
     async (id) => {
-      const failsFirst: JobMethod = (_, __, { attempt, dueAt }) => {
+      const failsFirst: JobMethod = ({ attempt, dueAt }) => {
         if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
       };
       const providers = [handler({ retries: 1, retryDelayMs: 3000, catchUpMs: 2000 }, failsFirst)];
@@ -351,7 +350,7 @@ describe('pausing a job', () => {
   );
 
   it("with hold: true (keep pending runs) defers a cron job's pending retry, but still skips cron runs that become due during the pause", async () => {
-    const failsFirst: JobMethod = (_, __, { attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);
+    const failsFirst: JobMethod = ({ attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);
     await start([everyTenSeconds({ retries: 1, retryDelayMs: 3000 }, failsFirst)]);
     await clock.advance(11_000);
 

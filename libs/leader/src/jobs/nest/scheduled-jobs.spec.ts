@@ -35,7 +35,6 @@ function jobsOf(
     expression,
     options: { ...options, record: false },
     run,
-    takesSignal: run.length >= 2,
   };
   const logger = { log: note('log'), warn: note('warn'), error: note('error') };
   const jobs = new GroupJobs(() => undefined, 'jobs', { isLeader: () => true });
@@ -69,7 +68,7 @@ describe('the scheduler for cron jobs whose runs are not recorded in the replica
   it('runs a cron method at its due times, only while serving as leader, with the fencing token of the term', async () => {
     const runs: string[] = [];
     const jobs = jobsOf('*/10 * * * *', (given) =>
-      runs.push(`${new Date().toISOString().slice(11, 16)} ${given.term}`),
+      runs.push(`${new Date().toISOString().slice(11, 16)} ${given.fence.term}`),
     );
 
     await minutes(11);
@@ -136,13 +135,18 @@ describe('the scheduler for cron jobs whose runs are not recorded in the replica
     jobs.begin(fence, new AbortController().signal);
     await minutes(2);
 
-    expect(log).toEqual(Array.from({ length: 2 }, () => 'error: Jobs.report failed: the printer is out'));
+    expect(log).toEqual(
+      Array.from(
+        { length: 2 },
+        () => 'error: Jobs.report failed on attempt 1 and will not be retried: the printer is out',
+      ),
+    );
   });
 
   it('aborts the signal of a running job when leadership ends, and waits for the job to finish', async () => {
     const events: string[] = [];
     const leadership = new AbortController();
-    const jobs = jobsOf('* * * * *', async (_, signal) => {
+    const jobs = jobsOf('* * * * *', async ({ signal }) => {
       await new Promise((resolve) => signal.addEventListener('abort', resolve));
       events.push('told');
       await new Promise((resolve) => setTimeout(resolve, 100));

@@ -1,18 +1,16 @@
-import type { JobMethod } from './job-method.js';
+import type { JobMark, JobMethod } from './job-method.js';
 import type { JobOptions } from './job-options.js';
 import type { LeaderJobOptions } from './leader-job.decorator.js';
 import type { LeaderCronOptions } from './leader-cron.decorator.js';
 
 /** A provider's method that has a scheduling decorator such as `@LeaderCron`. */
-export interface ScheduledMethod {
+export interface ScheduledMethod extends Partial<JobMark> {
   /** The name as `Class.method`, for log messages. */
   readonly name: string;
   /** The job's name in the `SchedulerRegistry`, if the decorator specifies one. */
   readonly registeredAs: string | undefined;
   readonly options: JobOptions & { readonly disabled?: boolean };
   readonly run: JobMethod;
-  /** Whether the method declares the `AbortSignal` parameter, and so may return early when that signal is aborted. */
-  readonly takesSignal: boolean;
 }
 
 export interface ScheduledInterval extends ScheduledMethod {

@@ -12,17 +12,21 @@ it.each<[string, (signal: AbortSignal) => unknown]>([
   ['AbortSignal.any', (signal) => AbortSignal.any([signal])],
   ['a Request', (signal) => new Request('http://localhost', { signal })],
 ])('WatchedSignal detects that a job has used its AbortSignal through %s', async (_, use) => {
-  const watched = new WatchedSignal(true);
+  const watched = new WatchedSignal();
 
-  const work = use(watched.signal);
+  const work = use(watched.handOut());
   watched.abort();
   await Promise.allSettled([work]);
 
-  expect([watched.isUsed, watched.signal.aborted, watched.signal instanceof AbortSignal]).toEqual([true, true, true]);
+  expect([watched.isUsed, watched.handOut().aborted, watched.handOut() instanceof AbortSignal]).toEqual([
+    true,
+    true,
+    true,
+  ]);
 });
 
 it('WatchedSignal, which records whether a job uses its AbortSignal, does not count aborting the signal as a use', () => {
-  const watched = new WatchedSignal(true);
+  const watched = new WatchedSignal();
 
   watched.abort();
 

@@ -1,13 +1,25 @@
+import { inspect } from 'node:util';
+
 const used = new WeakSet<object>();
 
 /**
- * A prototype that records each use of an `AbortSignal`. Every property of a signal is inherited, so every access
- * passes through this proxy.
+ * A prototype that records each use of an `AbortSignal`. It watches only the properties that reveal an abort, and hides
+ * them from enumeration and inspection, so that code which copies or logs a signal does not read them.
  */
-const watchingPrototype = new Proxy(Object.create(AbortSignal.prototype) as object, {
-  get: (target, key, signal: object) => (used.add(signal), Reflect.get(target, key, signal) as unknown),
-  set: (target, key, value, signal: object) => (used.add(signal), Reflect.set(target, key, value, signal)),
-});
+const watchingPrototype = Object.create(AbortSignal.prototype, {
+  [inspect.custom]: { value: () => '[AbortSignal]' },
+}) as object;
+for (const key of ['aborted', 'reason', 'throwIfAborted', 'onabort', 'addEventListener'])
+  Object.defineProperty(watchingPrototype, key, {
+    get(this: object): unknown {
+      used.add(this);
+      return Reflect.get(AbortSignal.prototype, key, this);
+    },
+    set(this: object, value: unknown): void {
+      used.add(this);
+      Reflect.set(AbortSignal.prototype, key, value, this);
+    },
+  });
 
 /**
  * False in Bun and Deno, whose built-in functions can react to an `AbortSignal` without reading its properties, so
@@ -15,32 +27,31 @@ const watchingPrototype = new Proxy(Object.create(AbortSignal.prototype) as obje
  */
 const seesEveryUse = !('bun' in process.versions || 'deno' in process.versions);
 
-/**
- * An abort signal that records whether the job has used it. A job method `(fence, signal, run)` may declare `signal`
- * only because it needs `run`. If it never uses the signal, an abort cannot have interrupted its work.
- */
+/** An abort signal that records whether the job has used it. If it has not, an abort cannot have interrupted its work. */
 export class WatchedSignal {
-  readonly signal: AbortSignal;
   isAborted = false;
   reason: unknown;
   private readonly controller = new AbortController();
 
-  /** @param isDeclared - Whether the job method declares the abort signal as a parameter. */
-  constructor(isDeclared: boolean) {
-    this.signal = this.controller.signal;
-    Object.setPrototypeOf(this.signal, watchingPrototype);
-    if (isDeclared && !seesEveryUse) used.add(this.signal);
+  constructor() {
+    Object.setPrototypeOf(this.controller.signal, watchingPrototype);
   }
 
   get isUsed(): boolean {
-    return used.has(this.signal);
+    return used.has(this.controller.signal);
+  }
+
+  /** Returns the signal, for the job's method. */
+  handOut(): AbortSignal {
+    if (!seesEveryUse) used.add(this.controller.signal);
+    return this.controller.signal;
   }
 
   abort(reason?: unknown): void {
-    const { isUsed } = this;
+    const { isUsed, controller } = this;
     this.isAborted = true;
-    this.controller.abort(reason);
-    this.reason = this.signal.reason;
-    if (!isUsed) used.delete(this.signal);
+    controller.abort(reason);
+    this.reason = controller.signal.reason;
+    if (!isUsed) used.delete(controller.signal);
   }
 }

@@ -5,6 +5,7 @@ import type { JobLedger } from '../core/job-ledger.js';
 import { type AttemptOwner, type EntryId, type Ownership, type StoredRow, runningRowOf } from '../core/job-record.js';
 import { describeLostStart } from './attempt-messages.js';
 import { type AttemptId, type ReportedEnd, isClosed, keyOf, rowOf } from './attempt-report.js';
+import { willRetry } from './retry-forecast.js';
 
 /** How many recorded outcomes are remembered, to be reported again if the server loses them. */
 const closedMax = 1000;
@@ -29,8 +30,16 @@ export type CallEnd = Omit<AttemptEnd, 'endedAt'>;
 export interface RunnableJob extends DeclaredJob {
   /** True while the job's method is running because of `fireOnTick()`. Such a call is not recorded in the history. */
   readonly isFired?: boolean;
-  /** Calls the job's method. Returns a function that aborts the `AbortSignal` passed to that method. */
-  call(attempt: StartedAttempt, settled: (end: CallEnd) => void): (abort: AttemptAbort) => void;
+  /**
+   * Calls the job's method. Returns a function that aborts the `AbortSignal` passed to that method.
+   *
+   * @param willRetry - Returns whether another attempt follows if this one ends now in the given way.
+   */
+  call(
+    attempt: StartedAttempt,
+    settled: (end: CallEnd) => void,
+    willRetry: (end: CallEnd) => boolean,
+  ): (abort: AttemptAbort) => void;
 }
 
 interface OwnAttemptsPorts {
@@ -108,12 +117,13 @@ export class OwnAttempts {
         this.end(attempt, { outcome: 'failed', error });
         abort({ kind: 'timeout', why: error });
       });
-    const abort = job.call(started, (end) => {
+    const settled = (end: CallEnd): void => {
       this.busy.delete(attempt.name);
       attempt.abort = undefined;
       if (attempt.end === undefined) this.end(attempt, end);
       else this.ports.changed(attempt.name);
-    });
+    };
+    const abort = job.call(started, settled, (end) => this.willRetry(job, attempt, end));
     attempt.abort = abort;
   }
 
@@ -204,6 +214,14 @@ export class OwnAttempts {
     this.open.set(keyOf(orphan), orphan);
     this.ports.changed(name);
     return true;
+  }
+
+  private willRetry({ policy }: RunnableJob, attempt: Attempt, callEnd: CallEnd): boolean {
+    const end = attempt.end ?? { ...callEnd, endedAt: this.ports.clock.epochMs() };
+    if (end.outcome === 'done') return false;
+    const isRecordLost = this.suspended || this.orphans.get(attempt.name) === attempt;
+    if (isRecordLost) return end.isFinal !== true && attempt.row.attempt <= policy.retries;
+    return willRetry(attempt, end, this.ports.ledger);
   }
 
   private close(key: string, attempt: Attempt): void {

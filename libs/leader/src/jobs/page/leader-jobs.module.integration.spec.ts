@@ -29,7 +29,7 @@ const oddName = `../"><i>?&#%${'ü'.repeat(150)}`;
 @Injectable()
 class Reports {
   @LeaderCron('main', '0 3 29 2 *', { name: 'flaky', retries: 2, retryDelayMs: 0 })
-  retry(_fence: unknown, signal: AbortSignal, { attempt }: JobRun): Promise<unknown> {
+  retry({ signal, attempt }: JobRun): Promise<unknown> {
     if (attempt < 3) throw new Error(`jam ${attempt}`);
     return once(signal, 'abort');
   }
