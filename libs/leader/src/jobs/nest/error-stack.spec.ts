@@ -56,7 +56,7 @@ describe('the stored stack', () => {
   it.each<[string, unknown, string | undefined]>([
     ['a new name', errorWith('jam', { name: 'PrinterError' }), `PrinterError: jam${frames}`],
     ['an empty name', errorWith('jam', { name: '' }), `jam${frames}`],
-    ['a code', errorWith('jam', { stack: `TypeError [ERR_X]: jam${frames}` }), `TypeError: jam${frames}`],
+    ['a code', errorWith('jam', { stack: `TypeError [ERR_X]: hunter2${frames}` }), `TypeError: jam${frames}`],
     ['a source excerpt', errorWith('jam', { stack: `a.js:1\nhunter2\n^\n\nE${frames}` }), `TypeError: jam${frames}`],
     ['appended text', errorWith('jam', { stack: `E${frames}\nhunter2\n    at a.js:1:1` }), `TypeError: jam${frames}`],
     ['a stack without frames', errorWith('jam', { stack: 'hunter2' }), 'TypeError: jam'],
@@ -138,11 +138,12 @@ describe('the logged stack', () => {
     expect(appended).toMatch(new RegExp(`^\\nCaused by: ${name}: a(\\n {4}at .*)+$`));
   });
 
-  it("starts with the error's unchanged stack, or with its name and message if it has none", () => {
-    const stack = `TypeError [ERR_X]: jam${frames}\nQuery: select 1`;
+  it("starts with the error's current name and message, and its frames if it has any", () => {
+    const stack = `TypeError [ERR_X]: hunter2${frames}\nQuery: select 1`;
     const cause = errorWith('a');
 
-    expect(loggedStack(errorWith('jam', { stack, cause }))).toBe(stack + causedBy('a'));
+    expect(loggedStack(errorWith('jam', { stack, cause }))).toBe(own + causedBy('a'));
+    expect(loggedStack(errorWith('jam', { stack }))).toBe(own);
     expect(loggedStack(errorWith('jam', { stack: 7, cause }))).toBe(`TypeError: jam${causedBy('a')}`);
     expect([loggedStack('jam'), loggedStack({ stack: 7 })]).toEqual([undefined, undefined]);
   });

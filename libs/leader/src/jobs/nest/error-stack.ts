@@ -21,12 +21,13 @@ export function storedStack(thrown: unknown): string | undefined {
 }
 
 /**
- * Returns the error's stack, followed by the current name, message and frames of its causes. Their other properties are
+ * Returns the current name, message and frames of the error and of its causes. Their other text and properties are
  * omitted, because they can hold credentials.
  */
 export function loggedStack(thrown: unknown): string | undefined {
   const causes = causesOf(thrown).flatMap((cause) => [`Caused by: ${headerOf(cause)}`, ...framesOf(cause)]);
-  return causes.length === 0 ? stackOf(thrown) : [stackOf(thrown) ?? headerOf(thrown), ...causes].join('\n');
+  if (stackOf(thrown) === undefined && causes.length === 0) return undefined;
+  return [headerOf(thrown), ...framesOf(thrown), ...causes].join('\n');
 }
 
 function causesOf(thrown: unknown): readonly unknown[] {

@@ -35,15 +35,16 @@ it('the failure details are in the JSON of history() and outcomeOf, and only rea
   expect(JSON.stringify(list)).not.toMatch(/stack|earlierErrors/);
 });
 
-it('the history omits a secret that was removed from the message after the stack was read', async () => {
+it('the history and the log omit a secret that was removed from the message after the stack was read', async () => {
   const error = new TypeError('cannot open hunter2');
   expect(error.stack).toContain('hunter2');
   error.message = 'cannot open ***';
 
-  const { row } = await failWith(error);
+  const { row, logged } = await failWith(error);
 
+  expect(logged[0]?.[1]).toMatch(/^TypeError: cannot open \*\*\*\n {4}at .*failed-runs/);
   expect(row.stack).toMatch(/^TypeError: cannot open \*\*\*\n {4}at .*failed-runs/);
-  expect(JSON.stringify(row)).not.toContain('hunter2');
+  expect(JSON.stringify([row, logged])).not.toContain('hunter2');
 });
 
 it('each failed attempt is logged once with the frames of its cause, which are not stored', async () => {
