@@ -1,7 +1,11 @@
 import { markMethod } from '../../nest/decorators/method-marks.js';
 import type { JobRun } from '../job-views.js';
 
-/** The signature of a method decorated with `@LeaderInterval` or `@LeaderCron`. */
+/**
+ * The signature of a job's method. If it returns a promise, the attempt lasts until that settles. If it returns an
+ * Observable, also through a promise, the attempt subscribes to it and lasts until it completes. That counts as using
+ * the signal, whose abort ends the subscription.
+ */
 export type JobMethod = (run: JobRun) => unknown;
 
 /** A method decorator whose type makes a method with incompatible parameters a compile error. */
