@@ -148,13 +148,13 @@ describe('an @AroundJob wrapper', () => {
     );
   });
 
-  it('causes a warning if its provider is request-scoped', async () => {
-    const scoped = wrappers((next) => next());
-    Injectable({ scope: Scope.REQUEST })(scoped);
+  it.each(['provider', 'dependency'])('fails the startup if its %s is request-scoped', async (scoped) => {
+    class Tenant {}
+    const context = wrappers((next) => next());
+    Reflect.defineMetadata('design:paramtypes', [Tenant], context);
+    Injectable({ scope: Scope.REQUEST })(scoped === 'provider' ? context : Tenant);
 
-    await start([scoped]);
-
-    expect(warnings).toContainEqual(expect.stringContaining('@AroundJob on Context.outer is never called'));
+    await expect(start([context, Tenant])).rejects.toThrow(/@AroundJob on Context.outer is never called.*singleton/);
   });
 });
 
