@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { type Found, marksOf } from '../../nest/decorators/method-marks.js';
 import { CronCalendar } from '../calendar/cron-calendar.js';
+import { stepProblem } from '../calendar/cron-steps.js';
 import { cronJobOf } from './cron-job.js';
 import { signatureProblem } from './job-method.js';
 import { type JobOptions, jobOptionProblems, longIntervalWarning } from './job-options.js';
@@ -85,6 +86,8 @@ function intervalProblem({ intervalMs }: ScheduledInterval): string | undefined 
 function cronProblem(cron: ScheduledCron): string | undefined {
   try {
     cronJobOf(cron, () => undefined);
+    const problem = stepProblem(cron.expression);
+    if (problem !== undefined) return `cannot be scheduled: ${inspect(cron.expression)}: ${problem}`;
     const isNeverDue = typeof cron.expression === 'string' && new CronCalendar(cron.expression, 0).next(0) === Infinity;
     if (!isNeverDue || cron.options.disabled === true) return undefined;
     return `cannot be scheduled: ${inspect(cron.expression)} names a date that does not exist. For a job that runs only on request, set disabled: true`;

@@ -31,7 +31,8 @@ export interface LeaderCronMetadata {
 
 /**
  * Calls a provider's method on the serving leader, at the times given by a cron expression. The expression has five
- * fields, or six with the seconds first.
+ * fields, or six with the seconds first. A step must not exceed the range of its field, so use `@LeaderInterval` for a
+ * period such as 90 minutes.
  *
  * Runs do not overlap: if the previous run is still in progress, the due time is skipped and logged. If the method
  * throws, the error is logged and the job runs again at its next due time. `@Cron`'s `waitForCompletion: true` is

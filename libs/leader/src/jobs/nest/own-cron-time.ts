@@ -1,4 +1,5 @@
 import { CronTime } from 'cron';
+import { stepProblem } from '../calendar/cron-steps.js';
 import { calendarOf } from '../calendar/schedule.js';
 import { scheduleOf } from './cron-schedule.js';
 
@@ -22,11 +23,15 @@ class CalendarCronTime extends CronTime {
  * Converts a `CronTime` into a `CalendarCronTime`. The argument may come from another copy of `cron`, which
  * `CronJob.setTime` would reject. `@nestjs/schedule` pins an exact version of `cron`, so an application often has two
  * copies.
+ *
+ * @throws `RangeError` if a step of the expression exceeds its field.
  */
 export function ownCronTime(time: CronTime): CronTime {
   // A value that is not a `CronTime` at all is returned unchanged, so that `setTime` reports the error.
   if ((time as Partial<CronTime> | undefined)?.source === undefined) return time;
   const { source, timeZone, utcOffset } = time;
+  const problem = stepProblem(source);
+  if (problem !== undefined) throw new RangeError(`The schedule was not changed, because ${problem}.`);
   const when = typeof source === 'string' ? source : new Date(source.toMillis());
   return utcOffset === undefined ? new CalendarCronTime(when, timeZone) : new CalendarCronTime(when, null, utcOffset);
 }

@@ -1,4 +1,5 @@
 import { inspect, types } from 'node:util';
+import { stepProblem } from '../calendar/cron-steps.js';
 import type { Schedule } from '../calendar/schedule.js';
 import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
 import { zoneCalled } from './cron-schedule.js';
@@ -15,7 +16,7 @@ interface Common {
 interface Repeating {
   /**
    * A cron expression with five fields, or six with the seconds first. It has at most 200 characters, and must match a
-   * date that exists.
+   * date that exists. A step must not exceed the range of its field.
    */
   readonly cron: string;
   /** An IANA time zone name. Default: the time zone of the calling process. */
@@ -61,6 +62,11 @@ export function parseScheduleOptions(options: ScheduleOptions): {
     throw new InvalidJobRequestError('timeZone applies only to cron, because at is an instant: remove it');
   if (timeZone !== undefined && (typeof timeZone !== 'string' || timeZone === ''))
     throw new InvalidJobRequestError(`timeZone must be an IANA name such as Europe/Berlin, got ${inspect(timeZone)}`);
+  const problem = stepProblem(cron);
+  if (problem !== undefined)
+    throw new InvalidJobRequestError(
+      `The cron expression ${inspect(cron, { maxStringLength: 80 })} is not valid: ${problem}, or let each run schedule the next one with at`,
+    );
   const schedule: Schedule =
     cron === undefined
       ? { kind: 'once', at: instantOf('at', at) }
