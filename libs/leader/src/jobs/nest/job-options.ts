@@ -15,13 +15,16 @@ export interface JobOptions {
    */
   readonly name?: string;
   /**
-   * Whether the outcome of each due time is recorded in the group's log. Default: true for a cron job, false for an
-   * interval.
+   * Whether the outcome of each due time is recorded in the group's log. Default: true for a cron job and for an
+   * interval of one hour or more, and false for a shorter interval.
+   *
+   * An interval cannot be recorded if it is fractional or exceeds 366 days.
    */
   readonly record?: boolean;
   /**
    * If runs were missed because there was no leader, the most recent one still runs, provided it is at most this many
-   * ms late. Range: 0 to 366 days. Default: 60000, and no limit for a one-off run.
+   * ms late. Range: 0 to 366 days. Default: no limit for a job with `retries`, an interval of one hour or more, and a
+   * one-off run. Otherwise 60000.
    */
   readonly catchUpMs?: number;
   /**
@@ -81,7 +84,7 @@ interface WithOptions {
 
 export const yearMs = 366 * 86_400_000;
 /**
- * An interval job without `record` gets a warning from this length on: one hour. Its timer restarts with each leader,
+ * An interval is recorded by default from this length on: one hour. An unrecorded one starts again with each leader,
  * and deployments and autoscaling commonly replace a leader hourly, but rarely every few minutes.
  */
 const longIntervalMs = 3_600_000;
@@ -99,11 +102,13 @@ const ranges = [
 ] as const;
 
 export function isRecorded({ options, intervalMs }: WithOptions): boolean {
-  return options.record ?? intervalMs === undefined;
+  if (intervalMs === undefined) return options.record ?? true;
+  return options.record ?? (isWholeWithin(intervalMs, longIntervalMs, yearMs) && isRecordableName(options.name));
 }
 
-export function policyOf({ options }: WithOptions): JobPolicy {
-  const { catchUpMs = 60_000, retries = 0, retryDelayMs = 1000, timeoutMs, historyMax = 50, threshold } = options;
+export function policyOf({ options, intervalMs = 0 }: WithOptions): JobPolicy {
+  const { retries = 0, retryDelayMs = 1000, timeoutMs, historyMax = 50, threshold } = options;
+  const { catchUpMs = retries > 0 || intervalMs >= longIntervalMs ? Infinity : 60_000 } = options;
   const lateMsMax = Math.max(catchUpMs, threshold || 0, thresholdMsMin);
   return {
     catchUpMs,
@@ -129,8 +134,7 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
     .map(
       ([option, min, max]) => `needs ${option} to be an integer from ${min} to ${max}, got ${inspect(options[option])}`,
     );
-  if (name !== undefined && !(typeof name === 'string' && isWholeWithin(name.length, 1, nameLengthMax)))
-    problems.push(`needs a name of 1–${nameLengthMax} characters, got ${inspect(name)}`);
+  if (!isRecordableName(name)) problems.push(`needs a name of 1–${nameLengthMax} characters, got ${inspect(name)}`);
   for (const option of ['retryDelayMs', 'retryDelayMaxMs'] as const)
     if (options[option] !== undefined && retries === 0) problems.push(`has ${option} but no retries: set retries too`);
   if (retryDelayMaxMs !== undefined && (delayMs === 0 || delayMs > retryDelayMaxMs))
@@ -149,13 +153,16 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
   return problems;
 }
 
-/**
- * Returns a warning for a long `@LeaderInterval` without the `record` option: its timer restarts with each leader, so
- * it may never fire. An explicit `record: false` accepts the risk. The caller prefixes the decorator and method name.
- */
-export function longIntervalWarning({ options, intervalMs = 0 }: WithOptions): string | undefined {
-  if (intervalMs < longIntervalMs || options.record !== undefined || options.disabled === true) return undefined;
-  return `may never run: its interval of ${intervalMs} ms starts again at every deployment and every change of leader. Set record: true to keep its due times, or record: false to silence this warning`;
+/** Returns a warning for a long interval that cannot be recorded. The caller prefixes the decorator and its method. */
+export function longIntervalWarning(job: WithOptions): string | undefined {
+  const { options, intervalMs = 0 } = job;
+  if (intervalMs < longIntervalMs || isRecorded(job) || options.record === false || options.disabled === true)
+    return undefined;
+  return `cannot be recorded, so its interval of ${intervalMs} ms starts again under each leader, and it may never run. A recorded job needs a whole interval of at most ${yearMs} ms, and a name of 1–${nameLengthMax} characters. To silence this warning, set record: false`;
+}
+
+function isRecordableName(name: unknown): boolean {
+  return name === undefined || (typeof name === 'string' && isWholeWithin(name.length, 1, nameLengthMax));
 }
 
 export function isWholeWithin(value: number | undefined, min: number, max: number): boolean {

@@ -3,7 +3,7 @@ import type { JobOptions } from './job-options.js';
 
 export const leaderIntervalMetadata = Symbol.for('@quorumkit/leader:leader-interval');
 
-/** The options of `@LeaderInterval`. All options except `name` and `record` require `record: true`. */
+/** The options of `@LeaderInterval`. All options except `name` and `record` require a recorded job. */
 export type LeaderIntervalOptions = JobOptions;
 
 export interface LeaderIntervalMetadata {
@@ -13,18 +13,17 @@ export interface LeaderIntervalMetadata {
 }
 
 /**
- * Calls a provider's method every `intervalMs` milliseconds on the serving leader. The first call happens one interval
- * after the replica starts serving, and calls do not overlap. If the method throws, the error is logged and the
- * interval continues.
+ * Calls a provider's method every `intervalMs` milliseconds on the serving leader. Calls do not overlap. If the method
+ * throws, the error is logged and the interval continues.
  *
  * The interval can be any number above 0, even several months. Other values stop the startup with an
  * `InvalidOptionsError`.
  *
  * The method receives a `JobRun`, whose signal is aborted when leadership ends.
  *
- * Across a leader change, the method is not guaranteed to run exactly once per interval. With `record: true`, the job
- * is instead due at fixed times regardless of which member leads, like a `@LeaderCron` job. An interval of one hour
- * or more logs a warning at startup unless it sets `record`.
+ * An interval of one hour or more is recorded, like a `@LeaderCron` job. It is first due one interval after a leader
+ * has first had the job, and then at fixed times, regardless of restarts. A shorter interval is not recorded, and starts
+ * again under each leader. The option `record` overrides both defaults.
  */
 export function LeaderInterval(intervalMs: number, options?: LeaderIntervalOptions): JobDecorator;
 /**

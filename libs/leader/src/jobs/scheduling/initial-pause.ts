@@ -1,3 +1,4 @@
+import { type DeclaredJob, unknownCatchUpMs } from '../core/decide-job.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobChange } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
@@ -46,4 +47,14 @@ export class InitialPause {
     const state = change === undefined ? ledger.jobs.get(name)?.state : change.state;
     return state == null ? change : { name, rows: [], ...change, state: { ...state, initialPause: this.mark } };
   }
+}
+
+/**
+ * Returns a job as the initial pause decides it. That pause holds a run that is due, so with unlimited catch-up, a resume
+ * would start a run that was missed long before the pause.
+ */
+export function withLimitedCatchUp(job: DeclaredJob | undefined): DeclaredJob | undefined {
+  if (job?.policy.catchUpMs !== Infinity) return job;
+  const { schedule, policy, handler, isStopped, servedMs } = job;
+  return { schedule, handler, isStopped, servedMs, policy: { ...policy, catchUpMs: unknownCatchUpMs } };
 }

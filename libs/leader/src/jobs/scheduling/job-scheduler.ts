@@ -24,7 +24,7 @@ import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
 import { type CallState, JobAgenda } from './job-agenda.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
-import { InitialPause } from './initial-pause.js';
+import { InitialPause, withLimitedCatchUp } from './initial-pause.js';
 import { MethodCalls } from './method-calls.js';
 import { type ReadMark, RequestBarrier } from './request-barrier.js';
 
@@ -388,7 +388,7 @@ export class JobScheduler {
     const decision = decideJob(round.leader, {
       handler: id === undefined ? undefined : this.handlerIn(round, job),
       isOverrunning: this.own.isOverrunning(name),
-      declared: this.hasBacklog ? notServing(declared) : declared,
+      declared: this.isPausing ? withLimitedCatchUp(declared) : this.hasBacklog ? notServing(declared) : declared,
       name,
       isUnrecorded: unrecorded.has(name),
       isUncalled: this.calls.isWaiting(name),

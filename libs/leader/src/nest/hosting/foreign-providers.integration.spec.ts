@@ -139,16 +139,18 @@ describe('an application shutdown', () => {
 
 describe('the startup warnings', () => {
   it.each([
-    [3_600_000, {}, 1],
-    [3_599_999, {}, 0],
-    [86_400_000, { record: true }, 0],
-    [86_400_000, { record: false }, 0],
+    [3_600_000.5, {}, 1],
+    [3_599_999.5, {}, 0],
+    [86_400_000, {}, 0],
+    [86_400_000.5, { record: false }, 0],
   ])(
-    'flag a @LeaderInterval of an hour or more without the record option, because each new leader restarts its timer (%d ms, options %j: %d warnings)',
+    'flag a @LeaderInterval of an hour or more that cannot be recorded, because each new leader restarts its timer (%d ms, options %j: %d warnings)',
     async (intervalMs, options, count) => {
       await start([provider(LeaderInterval(intervalMs, options))]);
 
-      expect(warnings.filter((text) => /Reports.write may never run.*Set record: true/.test(text))).toHaveLength(count);
+      expect(warnings.filter((text) => /Reports.write cannot be recorded.*may never run/.test(text))).toHaveLength(
+        count,
+      );
     },
   );
 
