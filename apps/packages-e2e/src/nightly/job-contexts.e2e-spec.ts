@@ -48,12 +48,13 @@ describe("the manual's recipes for a context around jobs", () => {
     return { log, seen: JSON.parse(seen) };
   }
 
-  it('give each attempt its own store of nestjs-cls, with the tenant of its schedule', async () => {
+  it('give each attempt its own store and proxy providers of nestjs-cls, with the tenant of its schedule', async () => {
     const { seen } = await runFixture('cls');
 
     expect(seen).toEqual({
       outcomes: ['done', 'done', 'done'],
       stores: [{ job: 'digest', tenant: 'acme' }, { job: 'report' }, { job: 'report' }],
+      accounts: ['acme'],
       decorated: ['done', 'done'],
     });
   });

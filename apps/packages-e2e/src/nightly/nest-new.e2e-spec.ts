@@ -51,8 +51,9 @@ import { run } from '../run.js';
     await writeFile(join(application, 'src/main.ts'), main);
     await writeFile(join(application, 'src/invoices.service.ts'), exampleIn('docs/leader/jobs.md', 'retries'));
     await writeFile(join(application, 'src/invoices.service.spec.ts'), exampleIn('docs/leader/testing.md', 'job-test'));
+    await writeFile(join(application, 'src/trials.spec.ts'), exampleIn('docs/leader/testing.md', 'later-job-test'));
     await run(application, 'npm', 'run', 'build');
-    await run(application, 'npx', 'vitest', 'run', 'invoices');
+    await run(application, 'npx', 'vitest', 'run', 'invoices', 'trials');
 
     await withApplicationOnPostgres(
       application,
