@@ -1,3 +1,5 @@
+import type { Inbox } from './inbox.js';
+
 /**
  * The unique id of one write. A retry uses the same id, and every other write uses a different one. An id has 16 to 40
  * characters from `a-z0-9-`.
@@ -76,6 +78,8 @@ export interface SharedLog {
   readonly advice?: readonly string[];
   /** @internal Describes what `open` has created on the server, if anything. */
   readonly created?: string | undefined;
+  /** @internal Only a log on an SQL server has it. */
+  readonly inbox?: Inbox;
   /** Rechecks the database server for risks such as losing writes in a failover. Members call it periodically. */
   inspect?(): Promise<ServerFindings>;
   /**

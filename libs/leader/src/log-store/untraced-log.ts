@@ -3,16 +3,18 @@ import type { SharedLog, SharedLogEngine } from './shared-log.js';
 
 /** Opens a log whose own I/O and timers create no OpenTelemetry spans. Callbacks passed to it are still traced. */
 export function openUntraced(engine: SharedLogEngine, name: string): SharedLog {
-  return new Proxy(
-    inBackground(() => engine.open(name)),
-    {
-      get: (log, key) => {
-        const member: unknown = Reflect.get(log, key);
-        if (typeof member !== 'function') return member;
-        return (...values: unknown[]): unknown => inBackground(() => member.apply(log, values.map(traceable)));
-      },
+  return untraced(inBackground(() => engine.open(name)));
+}
+
+function untraced<Target extends object>(target: Target): Target {
+  return new Proxy(target, {
+    get: (_, key) => {
+      const member: unknown = Reflect.get(target, key);
+      if (key === 'inbox') return member && untraced(member);
+      if (typeof member !== 'function') return member;
+      return (...values: unknown[]): unknown => inBackground(() => member.apply(target, values.map(traceable)));
     },
-  );
+  });
 }
 
 function traceable(value: unknown): unknown {

@@ -122,6 +122,8 @@ export interface ProcessOptions {
    * ```
    */
   readonly jobs?: JobSettings;
+  /** @internal Set by `LeaderTestingModule`, whose groups apply a request with `transaction` immediately. */
+  readonly ignoresTransactions?: true;
 }
 
 /** The default name of a group. */

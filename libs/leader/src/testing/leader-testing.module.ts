@@ -115,6 +115,7 @@ function inMemory({
   const logger = new Logger('LeaderModule');
   return {
     metrics: false,
+    ignoresTransactions: true,
     ...(jobs && { jobs }),
     serveFrom: 'bootstrap',
     logger: { log: nothing, warn: nothing, error: (...line) => logger.error(...line), debug: nothing, fatal: nothing },

@@ -25,7 +25,7 @@ export const isUserRelation = `n.nspname !~ '^pg_' and n.nspname not in ('inform
  * of `@quorumkit/leader`.
  */
 const isApplicationTable = `not c.relispartition
-      and c.relname not in ('quorumkit_log', 'quorumkit_snapshots', 'quorumkit_barriers')
+      and c.relname not in ('quorumkit_log', 'quorumkit_snapshots', 'quorumkit_barriers', 'quorumkit_inbox')
       and not exists (select from pg_catalog.pg_depend
         where classid = 'pg_catalog.pg_class'::regclass and objid = c.oid and deptype = 'e')`;
 

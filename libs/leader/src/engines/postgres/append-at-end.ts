@@ -8,6 +8,8 @@ interface EndWrite {
   readonly after: SlotPosition;
   readonly id: SlotId;
   readonly record: Uint8Array;
+  /** The rows that the record replaces. See `Inbox.moveToLog`. */
+  readonly moved?: { readonly table: string; readonly positions: readonly number[] } | undefined;
 }
 
 /**
@@ -17,7 +19,7 @@ interface EndWrite {
  * The server queues the writers on an advisory lock, so none starves, and no client can stall while it holds the lock.
  * The insert must see the rows of the lock's previous holder, so it is a statement of its own at `READ COMMITTED`.
  */
-export function appendAtEndStatements({ table, group, after, id, record }: EndWrite): {
+export function appendAtEndStatements({ table, group, after, id, record, moved }: EndWrite): {
   readonly write: readonly Statement[];
   readonly find: Statement;
 } {
@@ -29,12 +31,17 @@ export function appendAtEndStatements({ table, group, after, id, record }: EndWr
   // `SharedLog.append` takes no lock, so the slot can still be taken.
   const insert = `INSERT INTO ${table} SELECT $1, (SELECT max(slot) + 1 FROM ${table} WHERE name = $1), $3, $4
     WHERE EXISTS (SELECT FROM ${table} WHERE name = $1 AND slot = $2 AND id = $5) AND NOT EXISTS (${find.text})
+    ${moved ? `AND cardinality($6::bigint[]) = (SELECT count(*) FROM ${moved.table} WHERE name = $1 AND position = ANY ($6))` : ''}
     ON CONFLICT DO NOTHING RETURNING slot`;
-  return {
-    write: [
-      { text: 'SELECT pg_advisory_xact_lock($1)', values: [String(lock)] },
-      { text: insert, values: [...find.values, record, after.id] },
-    ],
-    find,
-  };
+  const positions = moved ? [moved.positions.map(String)] : [];
+  const write: Statement[] = [
+    { text: 'SELECT pg_advisory_xact_lock($1)', values: [String(lock)] },
+    { text: insert, values: [...find.values, record, after.id, ...positions] },
+  ];
+  if (moved)
+    write.push({
+      text: `DELETE FROM ${moved.table} USING (${find.text}) AS stored WHERE name = $1 AND position = ANY ($4) RETURNING slot`,
+      values: [...find.values, ...positions],
+    });
+  return { write, find };
 }

@@ -1,7 +1,7 @@
 import { messageOf } from '../../log-store/errors.js';
-import { quoted, tableNames } from './postgres-tables.js';
+import { quoted, relationNames } from './postgres-tables.js';
 import type { Queries } from './server-settings.js';
-import { listOf } from './table-privileges.js';
+import { existingRelations, listOf } from './table-privileges.js';
 
 const mayRead = `(has_schema_privilege(r.oid, relnamespace, 'USAGE') AND has_table_privilege(r.oid, t.oid, 'SELECT'))`;
 
@@ -21,7 +21,7 @@ const excludedBackupRoles = `WITH tables AS (
       WHERE defaclobjtype = 'r' AND defaclnamespace IN (0, to_regnamespace('public')::oid)
         AND privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE')
   )
-  SELECT string_agg(quote_ident(rolname), ', ' ORDER BY rolname) AS roles FROM pg_roles r
+  SELECT string_agg(quote_ident(rolname), ', ' ORDER BY rolname) AS roles, ${existingRelations} AS relations FROM pg_roles r
     WHERE rolcanlogin AND rolname NOT IN (current_user, session_user)
       AND has_database_privilege(r.oid, current_database(), 'CONNECT')
       AND EXISTS (SELECT FROM tables t WHERE is_own AND NOT ${mayRead})
@@ -40,14 +40,14 @@ export async function backupWarningOf(
   { isNew }: { readonly isNew: boolean },
 ): Promise<string | undefined> {
   try {
-    const { rows } = await queries.query<{ readonly roles: string | null }>(excludedBackupRoles, [
+    const { rows } = await queries.query<{ readonly roles: string | null; readonly relations: string[] }>(excludedBackupRoles, [
       schema,
-      tableNames,
+      relationNames,
       isNew,
     ]);
-    const roles = rows[0]?.roles;
+    const { roles, relations = [] } = rows[0] ?? {};
     if (!roles) return undefined;
-    return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; GRANT SELECT ON ${listOf(schema, tableNames)} TO ${roles}`;
+    return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; GRANT SELECT ON ${listOf(schema, relations)} TO ${roles}`;
   } catch (error) {
     return `could not check whether the roles that run pg_dump may read the group's tables: ${messageOf(error)}`;
   }

@@ -43,7 +43,7 @@ interface Located {
 }
 
 /** Serializes the creation of tables. The previous release takes the same lock. */
-const creationLock = 7_214_003;
+export const creationLock = 7_214_003;
 const defaultSchemas = [ownSchema, publicSchema];
 const splitLog =
   `the group has one log in the schema ${ownSchema} and another in ${publicSchema}, so two leaders may be ` +

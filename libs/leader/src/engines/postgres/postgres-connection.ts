@@ -62,6 +62,10 @@ export class PostgresConnection {
     this.connectors = options.address.hosts.map((host) => new HostConnector(options, host));
   }
 
+  get isOpen(): boolean {
+    return this.current?.session.isClosed === false;
+  }
+
   /** Runs `work` on the connection after all earlier work has finished. */
   use<Result>(work: (opened: PrimarySession) => Promise<Result>, timeoutMs = this.options.callMs): Promise<Result> {
     const [queuedAt, earlier] = [performance.now(), this.failure];

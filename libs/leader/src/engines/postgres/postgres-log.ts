@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
+import type { Inbox } from '../../log-store/inbox.js';
 import type {
   Mark,
   Presence,
@@ -22,6 +23,7 @@ import { DurableSlots } from './durable-slots.js';
 import { LogConnections } from './log-connections.js';
 import { adviceOn, type OpeningOptions, openLog, splitLogOf } from './log-opening.js';
 import { hadNoEffect } from './postgres-connection.js';
+import { PostgresInbox } from './postgres-inbox.js';
 import { holdPresence, pollPresence } from './postgres-presence.js';
 import { PostgresSlots } from './postgres-slots.js';
 import { PostgresSnapshots } from './postgres-snapshots.js';
@@ -48,6 +50,7 @@ export class PostgresLog implements SharedLog {
   created: string | undefined;
   /** Notifications are lost only if their sender dies, because a new connection wakes all followers. */
   readonly pollMs = 10_000;
+  readonly inbox: Inbox;
   private readonly connections: LogConnections;
   private readonly wakes = new Set<() => void>();
   private readonly tables: PostgresTables;
@@ -68,6 +71,9 @@ export class PostgresLog implements SharedLog {
     this.connections = new LogConnections(shared, options);
     this.slots = new PostgresSlots(this.connections, this.tables, group, this.durable);
     this.snapshots = new PostgresSnapshots(this.connections, this.tables, group);
+    this.inbox = new PostgresInbox({ connections: this.connections, tables: this.tables }, options, shared, (positions, ...write) =>
+      this.appendAtEnd(...write, positions),
+    );
     this.notified = { tables: this.tables, name: group, wakes: this.wakes, durable: this.durable };
     shared.notifications.add(this.notified);
   }
@@ -129,13 +135,14 @@ export class PostgresLog implements SharedLog {
     return 'appended';
   }
 
-  async appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array): Promise<number | 'refused'> {
+  async appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array, positions?: readonly number[]): Promise<number | 'refused'> {
     const { write, find } = appendAtEndStatements({
       table: this.tables.log,
       group: this.options.group,
       after,
       id,
       record,
+      moved: positions && { table: this.tables.inbox, positions },
     });
     const [stored] = await this.writeDurably<{ slot: string }>(write, find);
     if (stored === undefined) return 'refused';

@@ -1,5 +1,9 @@
 export const tableNames = ['quorumkit_log', 'quorumkit_snapshots', 'quorumkit_barriers'] as const;
 export type TableName = (typeof tableNames)[number];
+/** This table exists only if a group has a `@LeaderJob` handler. */
+const inboxName = 'quorumkit_inbox';
+export const inboxSequenceName = `${inboxName}_position_seq`;
+export const relationNames = [...tableNames, inboxName, inboxSequenceName];
 
 /** The qualified names of the tables that all groups in one schema share. */
 export class PostgresTables {
@@ -16,6 +20,10 @@ export class PostgresTables {
 
   get barriers(): string {
     return qualified(this.schema, 'quorumkit_barriers');
+  }
+
+  get inbox(): string {
+    return qualified(this.schema, inboxName);
   }
 }
 

@@ -1,11 +1,14 @@
 import type { Queries } from './server-settings.js';
 import { isDatabaseError } from './installed-pg.js';
-import { qualified, quoted, type TableName, tableNames } from './postgres-tables.js';
+import { qualified, quoted, relationNames, type TableName, tableNames } from './postgres-tables.js';
 import { publicSchema } from './schema-survey.js';
 
 const insufficientPrivilege = '42501';
 /** The grantee of an `aclexplode` row as `REVOKE` expects it. */
 const granteeName = `CASE access.grantee WHEN 0 THEN 'PUBLIC' ELSE access.grantee::regrole::text END`;
+/** Those of the relations `$2` that exist in the schema `$1`, in the same order. */
+export const existingRelations = `array(SELECT relname::text FROM pg_class JOIN pg_namespace AS place ON place.oid = relnamespace
+  WHERE nspname = $1 AND relname = ANY ($2) ORDER BY array_position($2, relname))`;
 
 interface Created {
   readonly schema: string;
@@ -59,22 +62,22 @@ async function mayBePublished(queries: Queries, { schema, isDefault }: Created):
  * on existing tables is not revoked, because other instances of the application may depend on it.
  */
 export async function exposureOf(queries: Queries, schema: string): Promise<string | undefined> {
-  const { rows } = await queries.query<{ readonly grantee: string }>(
-    `SELECT DISTINCT ${granteeName} AS grantee
+  const { rows } = await queries.query<{ readonly grantee: string; readonly relations: string[] }>(
+    `SELECT DISTINCT ${granteeName} AS grantee, ${existingRelations} AS relations
       FROM pg_class JOIN pg_namespace AS place ON place.oid = relnamespace, aclexplode(relacl) AS access
       WHERE nspname = $1 AND relname = ANY ($2) AND access.grantee <> relowner
         AND access.privilege_type IN ('INSERT', 'UPDATE', 'DELETE', 'TRUNCATE')
         AND (access.grantee = 0 OR access.grantee <> (SELECT oid FROM pg_roles WHERE rolname = current_user)
           AND access.grantee IN (SELECT (aclexplode(defaclacl)).grantee FROM pg_default_acl
             WHERE defaclobjtype = 'r' AND defaclnamespace IN (0, place.oid)))`,
-    [schema, tableNames],
+    [schema, relationNames],
   );
-  if (rows.length === 0) return undefined;
+  if (rows[0] === undefined) return undefined;
   const grantees = rows
     .map(({ grantee }) => grantee)
     .sort()
     .join(', ');
-  return `${grantees} may write to the group's tables. Unless an instance connects with such a role, run: REVOKE ALL ON ${listOf(schema, tableNames)} FROM ${grantees}`;
+  return `${grantees} may write to the group's tables. Unless an instance connects with such a role, run: REVOKE ALL ON ${listOf(schema, rows[0].relations)} FROM ${grantees}`;
 }
 
 /** Creates the error for a PostgreSQL role that lacks privileges on the engine's existing tables. */
@@ -106,6 +109,6 @@ function denied(problem: string, remedy: string, cause: unknown): Error {
   return new Error(`PostgreSQL denied permission: ${problem}. As a database administrator, run: ${remedy}`, { cause });
 }
 
-export function listOf(schema: string, tables: readonly TableName[]): string {
+export function listOf(schema: string, tables: readonly string[]): string {
   return tables.map((table) => qualified(schema, table)).join(', ');
 }

@@ -77,6 +77,11 @@ export class JobLedger {
     return this.ledgerJobs;
   }
 
+  get hasHandler(): boolean {
+    for (const { state } of this.ledgerJobs.values()) if (state.isHandler) return true;
+    return false;
+  }
+
   /** The jobs that the leader of the newest term can and cannot run, as it has published them. */
   get coverage(): JobCoverage | undefined {
     return this.published;

@@ -50,6 +50,8 @@ export interface JobCaller {
   readonly declaresHandler?: true | undefined;
   /** Set if the calling process was running the job or schedule that the request refers to. */
   readonly isRunning?: true | undefined;
+  /** Set if the request was written in the application's transaction, so that its caller awaits no response. */
+  readonly isInTransaction?: true | undefined;
 }
 
 /** A request to change a job. Every kind is safe to repeat if its response was lost. */

@@ -5,6 +5,7 @@ import { type JobReceipt, type JobRequest, clockSkewMsMax } from '../core/job-re
 import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../job-views.js';
 import { listJobs } from '../list-jobs.js';
 import { jobRequestProblem } from '../request-rules.js';
+import type { JobTransaction } from '../requests/request-inbox.js';
 import type { OwnRequests } from '../requests/request-outbox.js';
 import {
   InvalidJobRequestError,
@@ -142,6 +143,9 @@ export class LeaderJobs {
    *
    * An instance that does not declare the handler can schedule it once an instance that declares it has led.
    *
+   * With `transaction`, the call resolves when it has inserted a row. If that statement fails, the transaction is
+   * aborted. An error of the statement is rethrown as it is, unless it shows that the connection is the wrong one.
+   *
    * @throws `InvalidJobRequestError` if the options are invalid.
    * @throws `UnknownJobError` if neither this instance nor the group knows the handler.
    * @throws `JobRefusedError` if the request cannot be carried out at present.
@@ -154,7 +158,9 @@ export class LeaderJobs {
    * ```
    */
   async schedule(name: string, options: ScheduleOptions): Promise<void> {
-    await this.request({ kind: 'schedule', job: name, ...parseScheduleOptions(options) }, options.group);
+    const { group, transaction } = options;
+    const request = { kind: 'schedule', job: name, ...parseScheduleOptions(options) } as const;
+    await (transaction === undefined ? this.request(request, group) : this.requestIn(transaction, request, group));
   }
 
   /**
@@ -164,8 +170,13 @@ export class LeaderJobs {
    * If no leader responds, the result states whether the schedule exists after the requests that were stored earlier,
    * assuming that a leader accepts them. It is true if those requests cannot be read in time.
    */
-  async unschedule(name: string, id: string, { group }: JobGroupOptions = {}): Promise<boolean> {
-    return !(await this.request({ kind: 'unschedule', job: name, id }, group)).replayed;
+  unschedule(name: string, id: string, options?: JobGroupOptions & { readonly transaction?: undefined }): Promise<boolean>;
+  /** Removes a schedule if, and only if, `transaction` commits. The call does not report whether the schedule exists. */
+  unschedule(name: string, id: string, options: Pick<ScheduleOptions, 'group' | 'transaction'>): Promise<void>;
+  async unschedule(name: string, id: string, { group, transaction }: Pick<ScheduleOptions, 'group' | 'transaction'> = {}): Promise<boolean | void> {
+    const request = { kind: 'unschedule', job: name, id } as const;
+    if (transaction !== undefined) return this.requestIn(transaction, request, group);
+    return !(await this.request(request, group)).replayed;
   }
 
   /**
@@ -213,7 +224,7 @@ export class LeaderJobs {
   async cancel(name: string, { id, group }: JobTargetOptions = {}): Promise<boolean> {
     // The outbox chooses the run, so the due time only serves to validate the name and the id.
     const request = { kind: 'cancel', job: name, id, dueAt: 1 } as const;
-    const { replayed } = await this.request(request, group, (outbox) => outbox.cancel({ job: name, id }));
+    const { replayed } = await this.withOutbox(request, group, (outbox) => outbox.cancel({ job: name, id }));
     if (!replayed || id !== undefined) return !replayed;
     const [newest] = groupWith(name, this.groupsCalled(group)).jobs.lists.history({ job: name }, 1) ?? [];
     if (newest?.id !== undefined) throw new JobRefusedError(name, 'needsId');
@@ -250,11 +261,22 @@ export class LeaderJobs {
     await this.request({ kind: 'remove', job: name }, group);
   }
 
-  private async request(
+  private async requestIn(transaction: JobTransaction, request: JobRequest, group: string | undefined): Promise<void> {
+    if (typeof transaction?.query !== 'function')
+      throw new InvalidJobRequestError('transaction must have a method query(text, values), as a client of pg has');
+    if (this.groups.options.ignoresTransactions === true) await this.request(request, group);
+    else await this.withOutbox(request, group, (outbox) => outbox.sendIn(transaction, request));
+  }
+
+  private request(request: JobRequest, group: string | undefined): Promise<JobReceipt> {
+    return this.withOutbox(request, group, (outbox) => outbox.send(request));
+  }
+
+  private async withOutbox<Result>(
     request: JobRequest,
     groupName: string | undefined,
-    send = (outbox: OwnRequests) => outbox.send(request),
-  ): Promise<JobReceipt> {
+    send: (outbox: OwnRequests) => Promise<Result>,
+  ): Promise<Result> {
     const problem = jobRequestProblem(request);
     if (problem !== undefined) throw new InvalidJobRequestError(problem);
     const groups = this.groupsCalled(groupName);

@@ -3,6 +3,7 @@ import { stepProblem } from '../calendar/cron-steps.js';
 import type { Schedule } from '../calendar/schedule.js';
 import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
 import { zoneCalled } from './cron-schedule.js';
+import type { JobTransaction } from '../requests/request-inbox.js';
 
 interface Common {
   /** The schedule's id, which is unique within the handler. It has 1–200 characters and no control characters. */
@@ -11,6 +12,11 @@ interface Common {
   readonly data?: unknown;
   /** The name of the handler's group. It is required only if several groups have a handler with the same name. */
   readonly group?: string | undefined;
+  /**
+   * An [open transaction](docs/leader/managing-jobs.md#scheduling-in-a-transaction) in the group's PostgreSQL database.
+   * The change takes effect if, and only if, that transaction commits.
+   */
+  readonly transaction?: JobTransaction | undefined;
 }
 
 interface Repeating {
@@ -52,10 +58,10 @@ export function parseScheduleOptions(options: ScheduleOptions): {
   readonly schedule: Schedule;
   readonly data: string | undefined;
 } {
-  const { id, cron, timeZone, at, data, group: _, ...rest } = options;
+  const { id, cron, timeZone, at, data, group: _, transaction: __, ...rest } = options;
   const [unknown] = Object.keys(rest);
   if (unknown !== undefined)
-    throw new InvalidJobRequestError(`${inspect(unknown)} is not an option: use id, cron, timeZone, at, data or group`);
+    throw new InvalidJobRequestError(`${inspect(unknown)} is not an option: use id, cron, timeZone, at, data, group or transaction`);
   if ((cron === undefined) === (at === undefined))
     throw new InvalidJobRequestError('A schedule needs either cron or at');
   if (at !== undefined && timeZone !== undefined)

@@ -23,6 +23,11 @@ export interface StoredBatch extends RequestPosition {
  */
 export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
 
+/** Unreadable data becomes an invalid request, which the leader rejects instead of crashing. */
+export function requestIn(stored: unknown): JobRequest {
+  return (typeof (stored as Partial<JobRequest> | undefined)?.job === 'string' ? stored : { job: '' }) as JobRequest;
+}
+
 /** Returns why a stored request cannot be applied, for example because a later release has stored it. */
 export function storedRequestProblem(request: JobRequest): string | undefined {
   // Skip validating the schedule's timing: if this Node.js version cannot evaluate it, a later leader's may.

@@ -5,11 +5,14 @@ import type { JobLedger } from '../core/job-ledger.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
 import type { Delivery } from './request-batch.js';
 import type { RequestSource } from './request-feed.js';
+import type { RequestInbox } from './request-inbox.js';
 
 /** Carries job requests to the leader: `RequestLog` on PostgreSQL and etcd, and `DirectRequests` with embedded Raft. */
 export interface RequestChannel {
   /** The stored requests, if the leader must read them from this channel. */
   readonly stored?: RequestSource;
+  /** Only a channel on PostgreSQL has it. */
+  readonly inbox?: RequestInbox | undefined;
   deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
   /** Returns the job records as they will be after every request that was delivered before the call. */
   expectedJobs(deadline: number): Promise<ExpectedJobs>;

@@ -144,10 +144,12 @@ export class RequestFeed {
       }),
       applied: (responses) => {
         const now = this.ports.clock.epochMs();
-        const late = batches.filter(({ slot, storedAt }) => slot <= cursor.backlogEnd || now - storedAt > awaitedMs);
-        for (const request of late.flatMap(({ requests }) => requests)) {
-          const response = responseTo(request, responses);
-          if (response.kind !== 'recorded') this.ports.rejected(request, response);
+        for (const { slot, storedAt, requests } of batches) {
+          const isLate = slot <= cursor.backlogEnd || now - storedAt > awaitedMs;
+          for (const request of requests.filter(({ caller }) => isLate || caller?.isInTransaction)) {
+            const response = responseTo(request, responses);
+            if (response.kind !== 'recorded') this.ports.rejected(request, response);
+          }
         }
         this.source.applied(cursor.next, last.slot);
         cursor.next = last.slot + 1;

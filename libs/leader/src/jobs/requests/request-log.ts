@@ -1,4 +1,5 @@
 import { randomBytes, randomInt } from 'node:crypto';
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { appendAtEnd, appendNext, endOf } from '../../log-store/log-end.js';
 import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../log-store/shared-log.js';
 import { WriteRefusedError } from '../../log-store/write-refused-error.js';
@@ -14,10 +15,11 @@ import type { ExpectedJobs } from '../core/expected-jobs.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
-import { type Delivery, type StoredBatch, batchRequestsMax } from './request-batch.js';
+import { type Delivery, type StoredBatch, batchRequestsMax, requestIn } from './request-batch.js';
 import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
 import type { RequestSource } from './request-feed.js';
 import { RequestForecast } from './request-forecast.js';
+import { type InboxBatch, RequestInbox } from './request-inbox.js';
 import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
 import { type Clock, sleep } from '../../primitives/clock.js';
@@ -54,6 +56,7 @@ interface StoredRecord {
  */
 export class RequestLog implements RequestChannel, RequestSource {
   readonly stored: RequestSource = this;
+  readonly inbox: RequestInbox | undefined;
   private readonly forecast: RequestForecast;
   private readonly results: RequestResults;
   private readonly group: string;
@@ -78,6 +81,17 @@ export class RequestLog implements RequestChannel, RequestSource {
     this.log = new SideLog({ engine, group: this.group, clock: this.clock }, 'requests');
     this.forecast = new RequestForecast(replica, ledger, this, () => server.readEnd());
     this.results = new RequestResults(replica, ledger, server, this.forecast);
+    this.inbox =
+      engine.tablesOf &&
+      new RequestInbox({
+        group: this.group,
+        clock: this.clock,
+        log: this.log,
+        isNeeded: () => replica.status !== undefined && !server.hasOtherSecret && ledger.hasHandler,
+        joined: () => this.joined(replica),
+        move: (log, batch) => this.move(log, batch),
+        warn,
+      });
   }
 
   /**
@@ -89,10 +103,7 @@ export class RequestLog implements RequestChannel, RequestSource {
    */
   async deliver(given: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
     const { clock, group } = this;
-    if (this.server.hasOtherSecret)
-      throw new InvalidOptionsError(`Group ${group}`, [
-        "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
-      ]);
+    this.requireOwnSecret();
     const now = clock.epochMs();
     // Set a manual run's due time here, because it may be returned to the caller before a leader sees the request.
     const requests = given.map((request) =>
@@ -134,6 +145,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   ledgerChanged(): void {
     this.forecast.ledgerChanged();
     this.results.ledgerChanged();
+    this.inbox?.review();
   }
 
   watch(poll: (() => void) | undefined): void {
@@ -173,7 +185,37 @@ export class RequestLog implements RequestChannel, RequestSource {
 
   close(): Promise<void> {
     this.isClosed = true;
+    this.inbox?.close();
     return this.log.close();
+  }
+
+  private requireOwnSecret(): void {
+    if (this.server.hasOtherSecret)
+      throw new InvalidOptionsError(`Group ${this.group}`, [
+        "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
+      ]);
+  }
+
+  private async joined(replica: GroupReplica): Promise<void> {
+    const deadline = this.clock.now() + replica.config.limits.deadlineMs;
+    while (replica.status === undefined && this.clock.now() < deadline) await sleep(this.clock, retryMsMax);
+    if (replica.status === undefined) throw new Error(replica.ports.engine.serverProblem ?? 'it has not started');
+    this.requireOwnSecret();
+  }
+
+  private afterCommitted<Result>(log: SharedLog, read: () => Promise<Result>, deadline?: number): Promise<Result> {
+    return this.inbox?.afterCommitted(log, read, deadline) ?? read();
+  }
+
+  /** The backlog's limit does not apply, because these requests are committed. An unknown outcome needs no retry. */
+  private async move(log: SharedLog, { positions, ...batch }: InboxBatch): Promise<boolean> {
+    const tail = await this.endAfterApplied(log, Infinity);
+    // The first batch chooses the log's id, so it must be in the first slot.
+    if (tail.slot === genesis.slot) return appendEmpty(log, tail).then(() => false);
+    const record = encode({ before: await requestsThrough(log, tail), seen: tail.slot, ...batch });
+    const slot = await log.inbox?.moveToLog(positions, tail, newBatchId(logIdAfter(tail)), record);
+    if (slot !== 'refused') this.log.grew();
+    return slot !== 'refused';
   }
 
   /** Appends the requests at the end of the log. Returns undefined if nothing was stored. */
@@ -182,7 +224,7 @@ export class RequestLog implements RequestChannel, RequestSource {
     requests: readonly JobRequest[],
     deadline: number,
   ): Promise<StoredBatch | undefined> {
-    const tail = await this.endAfterApplied(log, deadline);
+    const tail = await this.afterCommitted(log, () => this.endAfterApplied(log, deadline), deadline);
     const before = await requestsThrough(log, tail);
     const unappliedSlots = tail.slot - this.ledger.lastAppliedSlot(logIdOf(tail));
     // Counting takes a query, which is saved while the limit is out of reach.
@@ -191,10 +233,10 @@ export class RequestLog implements RequestChannel, RequestSource {
       throw new JobRefusedError(requests[0]?.job ?? '', 'backlogFull');
     // The first batch chooses the log's id, so it must be in the first slot.
     const isFirst = tail.slot === genesis.slot;
-    const logId = isFirst ? randomBytes(4).toString('hex') : logIdOf(tail);
+    const logId = logIdAfter(tail);
     const id = newBatchId(logId);
     const storedAt = this.clock.epochMs();
-    const record = Buffer.from(JSON.stringify({ before, seen: tail.slot, storedAt, requests } satisfies StoredRecord));
+    const record = encode({ before, seen: tail.slot, storedAt, requests });
     const mayMove = !isFirst && log.appendAtEnd !== undefined;
     // If the outcome of the append is unknown, repeat the same call. Another could store the requests twice.
     for (let cause: unknown; ; await sleep(this.clock, retryMsMax)) {
@@ -226,8 +268,7 @@ export class RequestLog implements RequestChannel, RequestSource {
       // This rejects if the group's own log was rolled back too, in which case the ledger is outdated.
       await this.server.readEnd();
       if (this.clock.now() >= deadline) throw new Error('the server has lost stored requests');
-      const empty: StoredRecord = { before: await requestsThrough(log, tail), storedAt: 0, requests: [] };
-      await appendNext(log, tail, newBatchId(logIdOf(tail)), Buffer.from(JSON.stringify(empty)));
+      await appendEmpty(log, tail);
     }
   }
 
@@ -247,7 +288,7 @@ export class RequestLog implements RequestChannel, RequestSource {
     callback: (result: Result | undefined) => void,
     work: (log: SharedLog) => Promise<Result>,
   ): void {
-    void this.log.use(work).then(
+    void this.log.use((log) => this.afterCommitted(log, () => work(log))).then(
       (result) => {
         this.isFailing = false;
         callback(result);
@@ -264,6 +305,20 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 }
 
+async function appendEmpty(log: SharedLog, tail: Slot): Promise<void> {
+  const record = encode({ before: await requestsThrough(log, tail), storedAt: 0, requests: [] });
+  await appendNext(log, tail, newBatchId(logIdAfter(tail)), record);
+}
+
+function encode(record: StoredRecord): Uint8Array {
+  return Buffer.from(JSON.stringify(record));
+}
+
+/** Returns the log's id for the batch that follows `tail`. The first batch generates it. */
+function logIdAfter(tail: Slot): string {
+  return tail.slot === genesis.slot ? randomBytes(4).toString('hex') : logIdOf(tail);
+}
+
 function newBatchId(logId: string): string {
   return `${logId}-${randomBytes(12).toString('hex')}`;
 }
@@ -272,7 +327,6 @@ function logIdOf({ id }: Slot): string {
   return id.split('-', 1)[0] as string;
 }
 
-/** Parses a log record. Unreadable data becomes an invalid request, which the leader rejects instead of crashing. */
 function recordIn({ slot, record }: Slot): StoredRecord {
   if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
   const { before, seen, storedAt, requests } = parseJsonFields(Buffer.from(record).toString()) as Partial<StoredRecord>;
@@ -280,9 +334,7 @@ function recordIn({ slot, record }: Slot): StoredRecord {
     before: Number(before) || 0,
     seen: Number.isSafeInteger(seen) ? seen : undefined,
     storedAt: Number(storedAt) || 0,
-    requests: (Array.isArray(requests) ? requests : [undefined]).map((request: Partial<JobRequest> | undefined) =>
-      typeof request?.job === 'string' ? (request as JobRequest) : ({ job: '' } as JobRequest),
-    ),
+    requests: (Array.isArray(requests) ? requests : [undefined]).map(requestIn),
   };
 }
 

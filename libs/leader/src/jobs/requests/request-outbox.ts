@@ -2,6 +2,7 @@ import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { sleep } from '../../primitives/clock.js';
 import {
   IndeterminateError,
+  InvalidJobRequestError,
   type LeaderError,
   NoLeaderError,
   UnknownJobError,
@@ -12,6 +13,7 @@ import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
 import { type JobTarget, recordName } from '../core/record-name.js';
 import { type Delivery, batchLength } from './request-batch.js';
 import type { RequestChannel } from './request-channel.js';
+import type { JobTransaction } from './request-inbox.js';
 
 const retryMsMin = 50;
 /** The delay before a retry grows to this fraction of the time for which a batch has been failing. */
@@ -29,7 +31,7 @@ interface Call {
   lastFailure?: unknown;
 }
 
-export type OwnRequests = Pick<RequestOutbox, 'send' | 'cancel'>;
+export type OwnRequests = Pick<RequestOutbox, 'send' | 'cancel' | 'sendIn'>;
 
 /**
  * Sends the job requests of one process in the order of their calls. Only one batch is in flight, and the calls that
@@ -66,12 +68,27 @@ export class RequestOutbox {
     return this.enqueue({ request: { kind: 'cancel', ...target, dueAt: 0 }, needsRun: true });
   }
 
-  private async enqueue({ request, needsRun }: Pick<Call, 'request' | 'needsRun'>): Promise<JobReceipt> {
-    const { ports } = this.replica;
+  /** Writes a request in the application's transaction. It takes effect after the commit. */
+  async sendIn(transaction: JobTransaction, request: JobRequest): Promise<void> {
+    const { inbox } = this.destination;
+    if (inbox === undefined)
+      throw new InvalidJobRequestError(
+        `transaction needs the engine postgres(), which group ${this.replica.config.name} does not use: omit it, and make the call after the commit`,
+      );
+    await inbox.insert({ ...request, caller: { ...this.checkedCallerOf(request), isInTransaction: true } }, transaction);
+  }
+
+  /** Checks the job here, because a stored request may be acknowledged before a leader sees it. */
+  private checkedCallerOf(request: JobRequest): JobCaller {
     const caller = request.caller ?? this.callerOf(request);
     const isHandler = caller.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
-    // Check the job here: a request that is stored on PostgreSQL or etcd may be acknowledged before a leader sees it.
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
+    return caller;
+  }
+
+  private async enqueue({ request, needsRun }: Pick<Call, 'request' | 'needsRun'>): Promise<JobReceipt> {
+    const { ports } = this.replica;
+    const caller = this.checkedCallerOf(request);
     return new Promise((resolve, reject) => {
       this.waiting.add({ request: { ...request, caller }, needsRun, calledAt: ports.clock.now(), resolve, reject });
       if (!this.isSending) void this.sendAll();
