@@ -133,12 +133,12 @@ class Work {
     await until('a job runs', () => work.runs > 0);
   });
 
-  it("warns if its leader's URL selects another schema, and runs jobs with the advised option", async () => {
+  it("warns if it shares its tables with a leader whose URL selects another schema, and runs jobs with the advised option", async () => {
     const production = await start();
     await until('production runs jobs', () => production.work.runs > 0);
     const url = `${server.url}?schema=staging`;
 
-    const { logged } = await start(postgres(url));
+    const { logged } = await start(postgres(url, { schema: 'quorumkit' }));
     const separate = await start(postgres(url, { schema: 'quorumkit_staging' }));
 
     await until('it warns', () => logged(/"staging".*"public".*schema: 'quorumkit_staging'/)[0]);

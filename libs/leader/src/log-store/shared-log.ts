@@ -183,6 +183,8 @@ export interface SharedLogEngine {
   readonly leaseMs: number;
   /** @internal The schema of the application's own tables. Members that differ in it are probably unrelated. */
   readonly applicationSchema?: string;
+  /** @internal Whether the application has chosen the schema of the engine's tables. */
+  readonly isSchemaSet?: boolean;
   /** @internal The limit up to which the lease grows while the server is slow. Without it, the lease is fixed. */
   readonly leaseMsMax?: number;
   /**

@@ -23,7 +23,8 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    * that schema. If the role may not create tables there either, the engine uses a schema in which it may.
    *
    * The tables are `quorumkit_log`, `quorumkit_snapshots` and `quorumkit_barriers`. If the role may not create or use
-   * them, the error contains the statements that an administrator has to run.
+   * them, the error contains the statements that an administrator has to run. A group with a `@LeaderJob` handler adds
+   * `quorumkit_inbox`, with the privileges of `quorumkit_log`. Only the option `transaction` needs that table.
    *
    * On new tables, the engine revokes the access that default privileges grant, for example to Supabase's `anon` role.
    * A named role that may only read, such as a backup role, keeps its access and may use a schema that the engine
@@ -99,7 +100,7 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  *
  * @param connection - A URL such as `postgres://user:password@host:5432/database`, or the connection options of `pg`.
  * If the URL lists several hosts, the engine uses the primary. The URL may contain `?acceptLoss=true`. Prisma's
- * `?schema=` parameter does not separate groups, so an instance warns if its leader has another value.
+ * `?schema=` parameter does not select the engine's tables, so an instance is refused if its group has another value.
  * @param options - The schema, timeouts, snapshot limit and handling of asynchronous standbys.
  * @throws `TypeError` if the URL or the connection options are missing or invalid, or if the installed version of `pg`
  * is too old.
@@ -136,6 +137,7 @@ export function postgres(
     kind: 'sharedLog',
     server: `PostgreSQL at ${address.name}`,
     applicationSchema: address.applicationSchema,
+    isSchemaSet: schema !== undefined,
     leaseMs,
     leaseMsMax: leaseLimitOf(options),
     tablesOf: (group) => ({ database: address.database, schema: schemasInUse.of(group) ?? schema ?? ownSchema }),

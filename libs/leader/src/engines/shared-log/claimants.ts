@@ -16,6 +16,10 @@ export class Claimants {
     return this.list;
   }
 
+  get all(): readonly Claimant[] {
+    return [...this.known.values()];
+  }
+
   register(claimant: Claimant): void {
     if (this.known.get(claimant.id)?.bootId === claimant.bootId) return;
     this.known.set(claimant.id, claimant);

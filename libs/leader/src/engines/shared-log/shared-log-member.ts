@@ -43,7 +43,7 @@ export class SharedLogMember {
   lastAuthor: Claimant | undefined;
   /** The time since which this member has known that no process holds the lease. */
   vacantSince: number | undefined;
-  private readonly claimants: Claimants;
+  readonly claimants: Claimants;
   readonly log = new LogMemory();
   private readonly watch: ClaimWatch;
   readonly lease: HeldLease;

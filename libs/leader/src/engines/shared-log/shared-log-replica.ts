@@ -6,6 +6,7 @@ import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
 import type { GroupCensus } from './group-census.js';
+import { type GroupOwner, OtherApplicationError } from './group-owner.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
@@ -31,6 +32,9 @@ export interface SharedLogMemberSettings {
   /** Whether the group only runs jobs, so that an unsuitable server is retried like an unreachable one. */
   readonly onlyJobs?: boolean;
   readonly census?: GroupCensus | undefined;
+  readonly owner?: GroupOwner;
+  /** Whether the application is still waiting for the group's start, so that an error fails its startup. */
+  readonly isStarting?: () => boolean;
   readonly sighted?: LeaderContactOptions['sighted'];
 }
 
@@ -143,7 +147,13 @@ export class SharedLogReplica implements GroupEngine {
     await this.settings.census?.close();
     await this.contact?.close();
     await this.prompts?.close();
-    await this.log.close();
+    await Promise.all([this.settings.owner?.close(), this.log.close()]);
+  }
+
+  /** Reports the jobs that the log contains. `isLeading` means that this process leads and has applied the log. */
+  sawJobs(names: readonly string[], { isLeading }: { readonly isLeading: boolean }): void {
+    this.settings.owner?.saw(names);
+    if (isLeading) this.settings.owner?.lead(this.driver?.member.claimants.all ?? []);
   }
 
   /** The leader's process, or undefined if there is no leader or this process is the leader. */
@@ -212,6 +222,7 @@ export class SharedLogReplica implements GroupEngine {
         throw new InconsistentLogError(brokenSlot, this.group, engine.tablesOf?.(this.group));
       if (accepted !== undefined && this.end.record !== undefined)
         rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
+      await settings.owner?.admit(this.end.record?.by, settings);
       health.responded('read', undefined, clock.now());
       if (this.log.created !== undefined) host.observer.tablesCreated?.(this.log.created);
       for (const message of this.log.advice ?? []) host.observer.serverAdvice?.(message);
@@ -221,10 +232,12 @@ export class SharedLogReplica implements GroupEngine {
       if (host.isStopped()) return false;
       const isUnsuitable = error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError;
       this.retryMs = isUnsuitable ? Math.min(2 * this.retryMs, openAgainMsMax) : openAgainMs;
-      if (isUnsuitable && settings.onlyJobs !== true) {
-        await this.log.close();
+      const isRefused = error instanceof OtherApplicationError;
+      if (isRefused ? settings.isStarting?.() : isUnsuitable && settings.onlyJobs !== true) {
+        await Promise.all([settings.owner?.close(), this.log.close()]);
         throw error;
       }
+      if (isRefused && health.problem !== error.message) host.observer.problem?.('this process neither leads nor schedules', error);
       health.responded('read', error instanceof Error ? error.message : String(error), clock.now());
       return false;
     }

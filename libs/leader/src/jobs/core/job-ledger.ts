@@ -77,6 +77,12 @@ export class JobLedger {
     return this.ledgerJobs;
   }
 
+  /** The jobs and handlers that are recorded, or that the newest leader knows of. */
+  get names(): readonly string[] {
+    const { has = [], lacks = [] } = this.published ?? {};
+    return [...[...this.ledgerJobs.keys()].filter((name) => targetOf(name).id === undefined), ...has, ...lacks];
+  }
+
   get hasHandler(): boolean {
     for (const { state } of this.ledgerJobs.values()) if (state.isHandler) return true;
     return false;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { GroupCensus, type IdentifiedEngine } from '../../engines/shared-log/group-census.js';
+import { GroupOwner } from '../../engines/shared-log/group-owner.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
@@ -33,6 +34,7 @@ import type { MemberRejections } from '../../wire/transport/member-rejections.js
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
 import type { MemberQueries } from './member-queries.js';
+import { mainPackageName } from './package-name.js';
 import { placementPorts } from './placement-ports.js';
 
 /** The objects that a group has in every mode, and that exist before it is assembled. */
@@ -44,6 +46,7 @@ export interface GroupParts {
   readonly queries: MemberQueries;
   readonly rejections: MemberRejections;
   readonly applicationCheck: ColocatedApplicationCheck;
+  readonly isStarting: () => boolean;
 }
 
 /** A group that has been built for its mode, but has not started. */
@@ -152,6 +155,8 @@ function onServer(
       needsStateAtStart,
       onlyJobs: declared.onlyJobs !== undefined,
       census,
+      owner: new GroupOwner(engine, group, { packageName: mainPackageName(), jobs: () => [...jobs.declarations.current.keys()] }),
+      isStarting: parts.isStarting,
       sighted: (...found) => probe.sighted(...found),
     },
     group,
@@ -165,6 +170,7 @@ function onServer(
     openRequests: (ports) => new RequestLog(ports, engine, server),
     readEnd: () => server.readEnd(),
     isLeaderReluctant: () => server.isLeaderReluctant,
+    sawJobs: (...seen) => server.sawJobs(...seen),
   });
   const builtInChecks = observerChecks(declared, parts);
   const mayBeScript = builtInChecks.includes(applicationCheck);

@@ -75,6 +75,7 @@ export class HostedGroup {
   private parsed: GroupConfig;
   private assembled: AssembledGroup | undefined;
   private restarting: Promise<void> | undefined;
+  private isStarting = true;
   private isStopped = false;
 
   /** @internal */
@@ -102,6 +103,7 @@ export class HostedGroup {
       queries: new MemberQueries(name, auth, () => this.peerIdentities, this.refusals),
       rejections: this.refusals,
       applicationCheck: new ColocatedApplicationCheck(replica, calls),
+      isStarting: () => this.isStarting,
     };
   }
 
@@ -177,8 +179,9 @@ export class HostedGroup {
   async start(user: ReplicaUser, declared: Partial<GroupDeclaration> = {}): Promise<void> {
     this.declare(declared);
     const starting = this.assembleAndCatchUp(user);
-    if (!isServerOptional(this.declared)) return starting;
-    await waitForStart(starting, (error) => this.shutdown.hasBegun || user.onFatal(error));
+    if (!isServerOptional(this.declared)) await starting;
+    else await waitForStart(starting, (error) => this.shutdown.hasBegun || user.onFatal(error));
+    this.isStarting = false;
     this.backgroundStart = Promise.allSettled([starting]);
   }
 

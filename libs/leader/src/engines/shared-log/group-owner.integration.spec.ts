@@ -1,0 +1,214 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Test } from '@nestjs/testing';
+import { Client } from 'pg';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
+import { until } from '../../../test/until.js';
+import type { Election } from '../../group/election/election.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
+import { LeaderJob } from '../../jobs/nest/leader-job.decorator.js';
+import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
+import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
+import { mainPackageName } from '../../nest/hosting/package-name.js';
+import { LeaderModule } from '../../nest/leader.module.js';
+import { electionToken } from '../../nest/tokens.js';
+import { freePort } from '../../testing/free-port.js';
+import { postgres } from '../postgres/index.js';
+import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
+import { type Application, GroupOwner } from './group-owner.js';
+
+jest.setTimeout(120_000);
+
+interface Setup {
+  readonly jobs?: readonly string[];
+  readonly query?: string;
+  readonly schema?: string;
+  readonly name?: string;
+  readonly observer?: boolean;
+  /** Whether it neither reads nor writes the record, like release 0.10.0. */
+  readonly isOld?: boolean;
+  /** Whether it has only jobs. With a hook, its startup waits for the database. */
+  readonly hasOnlyJobs?: boolean;
+}
+
+let server: TestServer;
+let database = 0;
+
+async function packageCalled(name: string): Promise<string> {
+  const folder = await temporaryFolder('owner-');
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ name }));
+  return folder;
+}
+
+async function run(statement: string, pathname = 'postgres'): Promise<number> {
+  const client = new Client(Object.assign(new URL(server.url), { pathname }).href);
+  await client.connect();
+  return (await client.query(statement).finally(() => client.end())).rowCount ?? 0;
+}
+
+/** A job whose name begins with `poll` is not recorded. */
+async function start(packageName: string, { jobs = [], query = '', schema, isOld, hasOnlyJobs, ...options }: Setup = {}) {
+  class Hook {
+    @OnElected()
+    elected(): void {}
+  }
+  const providers = jobs.map((name) => {
+    class Work {
+      @(name.startsWith('poll') ? LeaderInterval(60_000, { name }) : LeaderJob(name))
+      run(): void {}
+    }
+    return Work;
+  });
+  const [port, errors] = [await freePort(), [] as string[]];
+  const url = Object.assign(new URL(server.url), { pathname: `shop${database}`, search: query }).href;
+  const leader = LeaderModule.forRoot({
+    nodeId: `member-${port}`,
+    members: [{ id: `member-${port}`, url: `http://127.0.0.1:${port}` }],
+    engine: postgres(url, { callMs: 30_000, ...(schema && { schema }) }),
+    limits: { deadlineMs: hasOnlyJobs ? 1000 : 30_000 },
+    logger: { log: () => undefined, warn: () => undefined, error: (line: string) => void errors.push(line) },
+    metrics: false,
+    ...options,
+  });
+  const app = await Test.createTestingModule({ imports: [leader], providers: [...providers, ...(hasOnlyJobs ? [] : [Hook])] }).compile();
+  let closed: Promise<void> | undefined;
+  const stop = () => (closed ??= app.close().catch(() => undefined));
+  afterTest(stop);
+  process.argv[1] = join(await packageCalled(isOld ? `old ${packageName}` : packageName), 'dist', 'main.js');
+  await app.init();
+  const election = app.get<Election>(electionToken(options.name));
+  const leads = () => until(`${packageName} leads`, () => election.state().serving);
+  return { jobs: app.get(LeaderJobs), election, errors, leads, stop };
+}
+
+const owner = GroupOwner.prototype as unknown as { update(change: unknown): Promise<void> };
+const update = Reflect.get(owner, 'update');
+const billing = { jobs: ['invoices'] };
+const mailing = { jobs: ['digest'] };
+
+async function ranOnce(...application: Parameters<typeof start>): Promise<void> {
+  const { leads, jobs, stop } = await start(...application);
+  await leads();
+  await jobs.list();
+  await stop();
+}
+
+/** Waits until the leader has completed the record. */
+function recorded(text: string): Promise<unknown> {
+  const rows = `SELECT FROM quorumkit.quorumkit_log WHERE name = 'main.owner' AND encode(record, 'escape') ~ '"founder".*${text}'`;
+  return until(`the record has ${text}`, async () => (await run(rows, `shop${database}`)) > 0);
+}
+
+(hasPostgres ? describe : describe.skip)('applications that share a database and the name of their group', () => {
+  const [, script = ''] = process.argv;
+  beforeAll(async () => void (server = await startPostgres()));
+  afterAll(() => ((process.argv[1] = script), server?.dispose()));
+  beforeEach(async () => {
+    await run(`CREATE DATABASE shop${++database}`);
+    jest.spyOn(owner, 'update').mockImplementation(function (this: { application: Application }, change) {
+      return this.application.packageName?.startsWith('old') ? Promise.resolve() : update.call(this, change);
+    } as never);
+  });
+
+  it.each([
+    ['a renamed job', 'billing', { jobs: ['bills'] }],
+    ['a renamed package', 'accounts', { jobs: ['invoices', 'reminders'] }],
+    ['an API without jobs', 'api', {}],
+    ['an application with a name for its group', 'mailing', { ...mailing, name: 'mailing' }],
+    ['an installation with its own tables', 'billing', { ...billing, query: 'schema=staging', schema: 'staging' }],
+    ['an installation that confirms its tables', 'billing', { ...billing, query: 'schema=b', schema: 'quorumkit' }],
+  ])('admit %s, and then the first application again', async (_, name, setup) => {
+    await ranOnce('billing', billing);
+
+    await ranOnce(name, setup);
+
+    await ranOnce('billing', billing);
+  });
+
+  it('admit a worker after its API, and the first job of that API', async () => {
+    await ranOnce('api');
+
+    await ranOnce('billing', billing);
+
+    await ranOnce('api', { jobs: ['sessions'] });
+    await expect(start('mailing', mailing)).rejects.toThrow('the package "billing"');
+  });
+
+  it.each([
+    ['another package', 'mailing', mailing, /"billing".*"mailing".*name: '/],
+    ['another package with an unrecorded job', 'mailing', { jobs: ['poll'] }, /name: '/],
+    ['another schema', 'billing', { ...billing, query: 'schema=staging' }, /"public".*schema: 'quorumkit_staging'/],
+    ['a script with another schema', 'script', { query: 'schema=staging', observer: true }, /schema: '/],
+  ])('refuse %s, while the first application runs and after it has stopped', async (_, name, setup, message) => {
+    const first = await start('billing', billing);
+
+    await expect(start(name, setup)).rejects.toThrow(message);
+    await first.stop();
+    await expect(start(name, setup)).rejects.toThrow(message);
+
+    await ranOnce('billing', billing);
+  });
+
+  it('start without the database, and let only the first one that reaches it take part', async () => {
+    await run(`DROP DATABASE shop${database}`);
+    const both = [
+      await start('billing', { ...billing, hasOnlyJobs: true }),
+      await start('mailing', { ...mailing, hasOnlyJobs: true }),
+    ];
+
+    await run(`CREATE DATABASE shop${database}`);
+
+    const refused = await until('one is refused', () => both.find(({ errors }) => errors.length > 0));
+    await both.find((each) => each !== refused)?.leads();
+    const call = refused.jobs.schedule(refused === both[0] ? 'invoices' : 'digest', { id: 'a', at: new Date() });
+    await expect(call).rejects.toMatchObject({ code: 'NO_LEADER' });
+    expect(refused.errors).toEqual([expect.stringMatching(/neither leads nor schedules.*name: '/s)]);
+    expect(refused.election.state().role).not.toBe('leader');
+  });
+
+  describe('after an older release', () => {
+    it.each([
+      ['a recorded job', billing],
+      ['an unrecorded job', { jobs: ['poll'] }],
+      ['another schema', { jobs: ['digest'], query: 'schema=production' }],
+    ])('admit the original application with %s, although another one was upgraded first', async (_, original) => {
+      const old = await start('billing', { ...original, isOld: true });
+      await old.leads();
+      const second = await start('mailing', mailing);
+      await until('the second follows', () => second.election.state().commitIndex >= 2);
+      await old.stop();
+      await recorded(original.jobs[0] as string);
+
+      await second.stop();
+
+      await ranOnce('billing', original);
+    });
+
+    it('admit an application that has never led, and refuse a new one', async () => {
+      await ranOnce('billing', { ...billing, isOld: true });
+      await (await start('billing', billing)).leads();
+      await start('mailing', { ...mailing, isOld: true });
+      await recorded('digest');
+
+      await start('mailing', mailing);
+
+      await expect(start('shipping', { jobs: ['labels'] })).rejects.toThrow('the package "billing"');
+    });
+  });
+});
+
+describe('mainPackageName', () => {
+  it('skips a manifest without a name, a byte order mark, and the packages of launchers', async () => {
+    const folder = await temporaryFolder('owner-');
+    const manifests = { '.': '\uFEFF{ "name": "shop" }\r\n', dist: '{ "type": "module" }', 'node_modules/pm2': '{ "name": "pm2" }' };
+    for (const [path, text] of Object.entries(manifests)) {
+      mkdirSync(join(folder, path), { recursive: true });
+      writeFileSync(join(folder, path, 'package.json'), text);
+    }
+
+    const names = ['dist', 'dist/main.js', 'node_modules/pm2/start.js'].map((path) => mainPackageName(join(folder, path)));
+
+    expect(names).toEqual(['shop', 'shop', 'shop']);
+  });
+});
