@@ -75,6 +75,7 @@ export function copyFixtures(
     | 'generated'
     | 'host'
     | 'integrations'
+    | 'job-transactions'
     | 'metrics'
     | 'nest10'
     | 'nest11'

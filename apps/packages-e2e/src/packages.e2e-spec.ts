@@ -8,6 +8,7 @@ import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import { singleMemberSettings, counterProgram, expectCountSurvivesKill, untilTrue } from './counting.js';
 import { describeHostProcess } from './describe-host-process.js';
 import { describeBridge, describeRouteLibraries } from './describe-integrations.js';
+import { describeJobTransactions } from './describe-job-transactions.js';
 import { describeNest10 } from './describe-nest-10.js';
 import { describeEqualInstances, expectThreeToShowEachChange } from './equal-instances/describe-equal-instances.js';
 import { instancesProgram } from './equal-instances/manual-programs.js';
@@ -191,6 +192,10 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
 
   describe('identical instances on one database', () => {
     describeEqualInstances(orms);
+  });
+
+  describe("jobs that are scheduled in the application's transaction", () => {
+    describeJobTransactions(orms);
   });
 
   describe('a cache that follows database writes (followPostgres)', () => {

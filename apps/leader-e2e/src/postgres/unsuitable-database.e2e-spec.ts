@@ -133,7 +133,7 @@ class Work {
     await until('a job runs', () => work.runs > 0);
   });
 
-  it("warns if it shares its tables with a leader whose URL selects another schema, and runs jobs with the advised option", async () => {
+  it('warns if it shares its tables with a leader whose URL selects another schema, and runs jobs with the advised option', async () => {
     const production = await start();
     await until('production runs jobs', () => production.work.runs > 0);
     const url = `${server.url}?schema=staging`;

@@ -25,7 +25,8 @@ export class SimulatedInbox {
   begin(): { query(text: string, values: string[]): Promise<void>; commit(): void } {
     const inserted: InboxRow[] = [];
     return {
-      query: async (_, [record = '']) => void inserted.push({ position: ++this.lastPosition, record: Buffer.from(record) }),
+      query: async (_, [record = '']) =>
+        void inserted.push({ position: ++this.lastPosition, record: Buffer.from(record) }),
       commit: () => (this.rows = [...this.rows, ...inserted].sort((left, right) => left.position - right.position)),
     };
   }
@@ -39,7 +40,10 @@ export class SimulatedInbox {
     const remote =
       <Values extends unknown[], Result>(call: (...values: Values) => Result, step = (): void => undefined) =>
       (...values: Values): Promise<Awaited<Result>> => {
-        const sent = queue.then(step).then(travel).then(() => call(...values));
+        const sent = queue
+          .then(step)
+          .then(travel)
+          .then(() => call(...values));
         queue = Promise.allSettled([sent]);
         return sent.then(async (result) => (step(), await travel(), result)) as Promise<Awaited<Result>>;
       };

@@ -40,11 +40,10 @@ export async function backupWarningOf(
   { isNew }: { readonly isNew: boolean },
 ): Promise<string | undefined> {
   try {
-    const { rows } = await queries.query<{ readonly roles: string | null; readonly relations: string[] }>(excludedBackupRoles, [
-      schema,
-      relationNames,
-      isNew,
-    ]);
+    const { rows } = await queries.query<{ readonly roles: string | null; readonly relations: string[] }>(
+      excludedBackupRoles,
+      [schema, relationNames, isNew],
+    );
     const { roles, relations = [] } = rows[0] ?? {};
     if (!roles) return undefined;
     return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; GRANT SELECT ON ${listOf(schema, relations)} TO ${roles}`;

@@ -58,12 +58,7 @@ export class PostgresInbox implements Inbox {
       // The statement must fail by itself, because every ORM returns results in another form.
       text: `INSERT INTO ${inbox} (name, record)
         VALUES ((SELECT $1::text WHERE ${serverId} = $2 AND current_database() = $3), decode($4, 'base64'))`,
-      values: [
-        options.group,
-        shared.primary.started as string,
-        this.database,
-        Buffer.from(record).toString('base64'),
-      ],
+      values: [options.group, shared.primary.started as string, this.database, Buffer.from(record).toString('base64')],
       // Each ORM has the code in another property, or only in its message.
       problemOf: (error) =>
         new RegExp(`\\b(${inaccessible}|${notNullViolation})\\b`).test(inspect(error))

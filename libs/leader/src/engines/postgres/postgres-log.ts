@@ -71,8 +71,11 @@ export class PostgresLog implements SharedLog {
     this.connections = new LogConnections(shared, options);
     this.slots = new PostgresSlots(this.connections, this.tables, group, this.durable);
     this.snapshots = new PostgresSnapshots(this.connections, this.tables, group);
-    this.inbox = new PostgresInbox({ connections: this.connections, tables: this.tables }, options, shared, (positions, ...write) =>
-      this.appendAtEnd(...write, positions),
+    this.inbox = new PostgresInbox(
+      { connections: this.connections, tables: this.tables },
+      options,
+      shared,
+      (positions, ...write) => this.appendAtEnd(...write, positions),
     );
     this.notified = { tables: this.tables, name: group, wakes: this.wakes, durable: this.durable };
     shared.notifications.add(this.notified);
@@ -135,7 +138,12 @@ export class PostgresLog implements SharedLog {
     return 'appended';
   }
 
-  async appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array, positions?: readonly number[]): Promise<number | 'refused'> {
+  async appendAtEnd(
+    after: SlotPosition,
+    id: SlotId,
+    record: Uint8Array,
+    positions?: readonly number[],
+  ): Promise<number | 'refused'> {
     const { write, find } = appendAtEndStatements({
       table: this.tables.log,
       group: this.options.group,

@@ -48,7 +48,10 @@ async function run(statement: string, pathname = 'postgres'): Promise<number> {
 }
 
 /** A job whose name begins with `poll` is not recorded. */
-async function start(packageName: string, { jobs = [], query = '', schema, isOld, hasOnlyJobs, ...options }: Setup = {}) {
+async function start(
+  packageName: string,
+  { jobs = [], query = '', schema, isOld, hasOnlyJobs, ...options }: Setup = {},
+) {
   class Hook {
     @OnElected()
     elected(): void {}
@@ -71,7 +74,10 @@ async function start(packageName: string, { jobs = [], query = '', schema, isOld
     metrics: false,
     ...options,
   });
-  const app = await Test.createTestingModule({ imports: [leader], providers: [...providers, ...(hasOnlyJobs ? [] : [Hook])] }).compile();
+  const app = await Test.createTestingModule({
+    imports: [leader],
+    providers: [...providers, ...(hasOnlyJobs ? [] : [Hook])],
+  }).compile();
   let closed: Promise<void> | undefined;
   const stop = () => (closed ??= app.close().catch(() => undefined));
   afterTest(stop);
@@ -201,13 +207,19 @@ function recorded(text: string): Promise<unknown> {
 describe('mainPackageName', () => {
   it('skips a manifest without a name, a byte order mark, and the packages of launchers', async () => {
     const folder = await temporaryFolder('owner-');
-    const manifests = { '.': '\uFEFF{ "name": "shop" }\r\n', dist: '{ "type": "module" }', 'node_modules/pm2': '{ "name": "pm2" }' };
+    const manifests = {
+      '.': '\uFEFF{ "name": "shop" }\r\n',
+      dist: '{ "type": "module" }',
+      'node_modules/pm2': '{ "name": "pm2" }',
+    };
     for (const [path, text] of Object.entries(manifests)) {
       mkdirSync(join(folder, path), { recursive: true });
       writeFileSync(join(folder, path, 'package.json'), text);
     }
 
-    const names = ['dist', 'dist/main.js', 'node_modules/pm2/start.js'].map((path) => mainPackageName(join(folder, path)));
+    const names = ['dist', 'dist/main.js', 'node_modules/pm2/start.js'].map((path) =>
+      mainPackageName(join(folder, path)),
+    );
 
     expect(names).toEqual(['shop', 'shop', 'shop']);
   });

@@ -71,11 +71,16 @@ export class GroupOwner {
   lead(earlierLeaders: readonly Claimant[]): void {
     const extend = (stored: OwnerRecord): OwnerRecord => ({
       ...this.withOwn(stored, { isFounder: true }),
-      schemas: union(stored.schemas, earlierLeaders.map(({ schema }) => schema)),
+      schemas: union(
+        stored.schemas,
+        earlierLeaders.map(({ schema }) => schema),
+      ),
       jobs: union(stored.jobs, [...this.application.jobs(), ...this.seenJobs]),
     });
     // A failure is ignored, because the next leader repeats the write.
-    this.queue = Promise.allSettled([this.queue.then(() => isDeepStrictEqual(extend(this.known), this.known) || this.update(extend))]);
+    this.queue = Promise.allSettled([
+      this.queue.then(() => isDeepStrictEqual(extend(this.known), this.known) || this.update(extend)),
+    ]);
   }
 
   async close(): Promise<void> {
@@ -83,7 +88,10 @@ export class GroupOwner {
     await this.log?.close();
   }
 
-  private withOwn({ founder, schemas, packages, jobs }: OwnerRecord, { isFounder }: { readonly isFounder: boolean }): OwnerRecord {
+  private withOwn(
+    { founder, schemas, packages, jobs }: OwnerRecord,
+    { isFounder }: { readonly isFounder: boolean },
+  ): OwnerRecord {
     const [{ packageName }, own] = [this.application, this.application.jobs()];
     return {
       founder: founder ?? (isFounder ? { packageName } : undefined),
@@ -127,7 +135,8 @@ export class GroupOwner {
       const stored = { ...empty, ...parseJsonFields(Buffer.from(last.record).toString()) };
       const next = change(stored);
       const text = JSON.stringify(next);
-      const isStored = text === JSON.stringify(stored) || (await appendNext(log, last, randomUUID(), Buffer.from(text))) !== 'refused';
+      const isStored =
+        text === JSON.stringify(stored) || (await appendNext(log, last, randomUUID(), Buffer.from(text))) !== 'refused';
       if (isStored) return void (this.known = next);
     }
   }

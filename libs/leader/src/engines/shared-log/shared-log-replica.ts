@@ -237,7 +237,8 @@ export class SharedLogReplica implements GroupEngine {
         await Promise.all([settings.owner?.close(), this.log.close()]);
         throw error;
       }
-      if (isRefused && health.problem !== error.message) host.observer.problem?.('this process neither leads nor schedules', error);
+      if (isRefused && health.problem !== error.message)
+        host.observer.problem?.('this process neither leads nor schedules', error);
       health.responded('read', error instanceof Error ? error.message : String(error), clock.now());
       return false;
     }

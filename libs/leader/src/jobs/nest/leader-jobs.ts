@@ -170,10 +170,18 @@ export class LeaderJobs {
    * If no leader responds, the result states whether the schedule exists after the requests that were stored earlier,
    * assuming that a leader accepts them. It is true if those requests cannot be read in time.
    */
-  unschedule(name: string, id: string, options?: JobGroupOptions & { readonly transaction?: undefined }): Promise<boolean>;
+  unschedule(
+    name: string,
+    id: string,
+    options?: JobGroupOptions & { readonly transaction?: undefined },
+  ): Promise<boolean>;
   /** Removes a schedule if, and only if, `transaction` commits. The call does not report whether the schedule exists. */
   unschedule(name: string, id: string, options: Pick<ScheduleOptions, 'group' | 'transaction'>): Promise<void>;
-  async unschedule(name: string, id: string, { group, transaction }: Pick<ScheduleOptions, 'group' | 'transaction'> = {}): Promise<boolean | void> {
+  async unschedule(
+    name: string,
+    id: string,
+    { group, transaction }: Pick<ScheduleOptions, 'group' | 'transaction'> = {},
+  ): Promise<boolean | void> {
     const request = { kind: 'unschedule', job: name, id } as const;
     if (transaction !== undefined) return this.requestIn(transaction, request, group);
     return !(await this.request(request, group)).replayed;

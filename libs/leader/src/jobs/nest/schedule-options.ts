@@ -61,7 +61,9 @@ export function parseScheduleOptions(options: ScheduleOptions): {
   const { id, cron, timeZone, at, data, group: _, transaction: __, ...rest } = options;
   const [unknown] = Object.keys(rest);
   if (unknown !== undefined)
-    throw new InvalidJobRequestError(`${inspect(unknown)} is not an option: use id, cron, timeZone, at, data, group or transaction`);
+    throw new InvalidJobRequestError(
+      `${inspect(unknown)} is not an option: use id, cron, timeZone, at, data, group or transaction`,
+    );
   if ((cron === undefined) === (at === undefined))
     throw new InvalidJobRequestError('A schedule needs either cron or at');
   if (at !== undefined && timeZone !== undefined)

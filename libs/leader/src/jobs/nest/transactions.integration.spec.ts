@@ -237,7 +237,9 @@ function stopPolling(): void {
     const url = await newDatabase();
     await (await start(url)).stop();
     const admin = await clientOf(url, 'DROP TABLE IF EXISTS quorumkit.quorumkit_inbox', 'CREATE ROLE limited LOGIN');
-    await admin.query('GRANT USAGE ON SCHEMA quorumkit TO limited; GRANT ALL ON ALL TABLES IN SCHEMA quorumkit TO limited');
+    await admin.query(
+      'GRANT USAGE ON SCHEMA quorumkit TO limited; GRANT ALL ON ALL TABLES IN SCHEMA quorumkit TO limited',
+    );
     const { jobs, settled, lines } = await start(asRole(url, 'limited'));
     const options = { id: 'ada', at: now(), transaction: await clientOf(asRole(url, 'limited')) };
 
@@ -259,7 +261,8 @@ function stopPolling(): void {
 
     await (await start(url)).jobs.unschedule('mail', 'ada', { transaction: admin });
 
-    const { rows } = await admin.query(`SELECT has_table_privilege(role, 'quorumkit.quorumkit_inbox', 'SELECT') AS reads,
+    const { rows } =
+      await admin.query(`SELECT has_table_privilege(role, 'quorumkit.quorumkit_inbox', 'SELECT') AS reads,
         has_table_privilege(role, 'quorumkit.quorumkit_inbox', 'INSERT') AS writes,
         has_sequence_privilege(role, 'quorumkit.quorumkit_inbox_position_seq', 'SELECT') AS dumps
       FROM unnest(array['anonymous', 'backup', 'the worker''s']) AS role`);

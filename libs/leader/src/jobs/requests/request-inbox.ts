@@ -86,8 +86,9 @@ export class RequestInbox {
     if (inbox === undefined || mayHaveRows === false) return result;
     // Later rows are left for later, so that the loop ends even if requests keep arriving.
     const { rows: first, end } = await inbox.read();
-    for (let rows = first; rows[0] !== undefined && rows[0].position <= end; ) {
-      if (this.ports.clock.now() >= deadline) throw new Error('the requests of earlier transactions were not stored in time');
+    for (let rows = first; rows[0] !== undefined && rows[0].position <= end;) {
+      if (this.ports.clock.now() >= deadline)
+        throw new Error('the requests of earlier transactions were not stored in time');
       const batch = firstBatchOf(rows);
       const isMoved = await this.ports.move(log, batch);
       if (isMoved && batch.positions.at(-1) === end) break;
@@ -113,9 +114,9 @@ export class RequestInbox {
     try {
       await this.ports.joined();
       return await log.useConcurrently(async ({ inbox }) => {
- await inbox?.prepare();
- return inbox as Inbox;
- });
+        await inbox?.prepare();
+        return inbox as Inbox;
+      });
     } catch (cause) {
       if (cause instanceof InboxUnavailableError) throw new InvalidJobRequestError(cause.message);
       throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });

@@ -288,20 +288,22 @@ export class RequestLog implements RequestChannel, RequestSource {
     callback: (result: Result | undefined) => void,
     work: (log: SharedLog) => Promise<Result>,
   ): void {
-    void this.log.use((log) => this.afterCommitted(log, () => work(log))).then(
-      (result) => {
-        this.isFailing = false;
-        callback(result);
-      },
-      (error: unknown) => {
-        if (!this.isFailing && !this.isClosed)
-          this.warn(
-            `the stored job requests cannot be read, and no job starts before the leader has read them: ${(error as Error).message}`,
-          );
-        this.isFailing = true;
-        callback(undefined);
-      },
-    );
+    void this.log
+      .use((log) => this.afterCommitted(log, () => work(log)))
+      .then(
+        (result) => {
+          this.isFailing = false;
+          callback(result);
+        },
+        (error: unknown) => {
+          if (!this.isFailing && !this.isClosed)
+            this.warn(
+              `the stored job requests cannot be read, and no job starts before the leader has read them: ${(error as Error).message}`,
+            );
+          this.isFailing = true;
+          callback(undefined);
+        },
+      );
   }
 }
 

@@ -75,7 +75,10 @@ export class RequestOutbox {
       throw new InvalidJobRequestError(
         `transaction needs the engine postgres(), which group ${this.replica.config.name} does not use: omit it, and make the call after the commit`,
       );
-    await inbox.insert({ ...request, caller: { ...this.checkedCallerOf(request), isInTransaction: true } }, transaction);
+    await inbox.insert(
+      { ...request, caller: { ...this.checkedCallerOf(request), isInTransaction: true } },
+      transaction,
+    );
   }
 
   /** Checks the job here, because a stored request may be acknowledged before a leader sees it. */

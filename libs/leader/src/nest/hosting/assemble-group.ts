@@ -155,7 +155,10 @@ function onServer(
       needsStateAtStart,
       onlyJobs: declared.onlyJobs !== undefined,
       census,
-      owner: new GroupOwner(engine, group, { packageName: mainPackageName(), jobs: () => [...jobs.declarations.current.keys()] }),
+      owner: new GroupOwner(engine, group, {
+        packageName: mainPackageName(),
+        jobs: () => [...jobs.declarations.current.keys()],
+      }),
       isStarting: parts.isStarting,
       sighted: (...found) => probe.sighted(...found),
     },

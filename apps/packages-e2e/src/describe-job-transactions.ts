@@ -1,0 +1,64 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { startPostgres } from '@quorumkit/leader/internal/testing';
+import { compile, copyFixtures } from './fresh-application.js';
+import { generatePrismaClient } from './orm-packages.js';
+import { exampleIn } from './readme-programs.js';
+import { RunningProgram } from './run.js';
+
+/** Generates a module for the `job-transactions` fixture, with the manual's adapter for each ORM. */
+function adaptersOfTheManual(): string {
+  const parameters: Record<string, string> = {
+    Prisma: 'tx: Prisma.TransactionClient',
+    Drizzle: 'tx: Parameters<Parameters<typeof db.transaction>[0]>[0]',
+    MikroORM: 'em: EntityManager',
+  };
+  const examples = exampleIn('docs/leader/managing-jobs.md', 'transaction-adapters').matchAll(
+    /^\/\/ (\w+).*\n([^]*?;)$/gm,
+  );
+  const functions = [...examples].map(
+    ([, orm = '', code]) => `${orm}(${parameters[orm]}) { ${code} return transaction; },`,
+  );
+  return `
+    import type { EntityManager } from '@mikro-orm/postgresql';
+    import type { JobTransaction } from '@quorumkit/leader';
+    import { sql } from 'drizzle-orm';
+    import type { db } from './clients.js';
+    import type { Prisma } from './prisma/client.js';
+    export const adapters = { ${functions.join('\n')} };`;
+}
+
+export function describeJobTransactions(orms: () => string): void {
+  it('runs the committed jobs of each ORM once, although their process is killed right after the commit', async () => {
+    const application = join(orms(), 'job-transactions');
+    copyFixtures('transactions', join(application, 'src'));
+    copyFixtures('job-transactions', join(application, 'src'));
+    await writeFile(join(application, 'src/adapters.ts'), adaptersOfTheManual());
+    await generatePrismaClient(application);
+    await compile(application, { skipLibCheck: true });
+    const server = await startPostgres();
+    const programs: RunningProgram[] = [];
+    const start = (ROLE: string): RunningProgram => {
+      const program = new RunningProgram(application, process.execPath, ['dist/main.js'], {
+        DATABASE_URL: server.url,
+        ROLE,
+      });
+      programs.push(program);
+      return program;
+    };
+    try {
+      const worker = start('worker');
+      await worker.printed('READY');
+
+      await expect(start('writer').printed('READY')).rejects.toThrow(/It printed:\n$/);
+
+      const runs = ['TypeORM', 'Prisma', 'Drizzle', 'MikroORM', 'pg'].map((name) => `RAN ${name} ? $1 '`);
+      const outputs = await Promise.all(runs.map((run) => worker.printed(run)));
+      expect(outputs.at(-1)?.match(/^RAN .*/gm)).toEqual(runs);
+    } finally {
+      await Promise.all(programs.map((program) => program.end('SIGKILL')));
+      await server.dispose();
+    }
+  });
+}
