@@ -246,6 +246,14 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       await expect(bed.sql(postgres.installSql({ tables: 'all' }), 'test')).rejects.toThrow('belongs to another role');
     });
 
+    it("omits the tables of @quorumkit/leader with tables: 'all'", async () => {
+      await bed.sql('create table quorumkit_log (); create table quorumkit_inbox ()');
+
+      await bed.sql(postgres.installSql({ tables: 'all' }));
+
+      expect(await bed.sql(triggers)).toBe('sessions toys users');
+    });
+
     it('is completely undone by uninstallSql', async () => {
       await bed.sql(postgres.installSql({ tables: 'all', ignoreTables: ['sessions'] }));
       expect(await bed.sql(triggers)).toBe('toys users');

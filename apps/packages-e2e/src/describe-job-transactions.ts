@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { startPostgres } from '@quorumkit/leader/internal/testing';
@@ -33,6 +33,7 @@ export function describeJobTransactions(orms: () => string): void {
   it('runs the committed jobs of each ORM once, although their process is killed right after the commit', async () => {
     const application = join(orms(), 'job-transactions');
     copyFixtures('transactions', join(application, 'src'));
+    await rm(join(application, 'src/transactions.ts'));
     copyFixtures('job-transactions', join(application, 'src'));
     await writeFile(join(application, 'src/adapters.ts'), adaptersOfTheManual());
     await generatePrismaClient(application);

@@ -77,10 +77,11 @@ export class GroupOwner {
       ),
       jobs: union(stored.jobs, [...this.application.jobs(), ...this.seenJobs]),
     });
+    const recording = this.queue.then(async () => {
+      if (!isDeepStrictEqual(extend(this.known), this.known)) await this.update(extend);
+    });
     // A failure is ignored, because the next leader repeats the write.
-    this.queue = Promise.allSettled([
-      this.queue.then(() => isDeepStrictEqual(extend(this.known), this.known) || this.update(extend)),
-    ]);
+    this.queue = Promise.allSettled([recording]);
   }
 
   async close(): Promise<void> {

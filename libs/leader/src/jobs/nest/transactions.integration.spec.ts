@@ -134,6 +134,23 @@ function stopPolling(): void {
     expect(await until('the run', () => runs[0])).toMatch(/ 149"$/);
   });
 
+  it('stores each request once, although several instances find it concurrently', async () => {
+    stopPolling();
+    const url = await newDatabase();
+    const [instances, transaction] = [[await start(url), await start(url), await start(url)], await clientOf(url)];
+    const ids = Array.from({ length: 20 }, (_, count) => `tenant-${count}`);
+
+    for (const id of ids) {
+      await instances[0]?.jobs.schedule('mail', { id, at: nextWeek, transaction });
+      await Promise.all(instances.map(({ jobs }) => jobs.unschedule('mail', 'other')));
+    }
+
+    const { rows } = await transaction.query(
+      `SELECT string_agg(encode(record, 'escape'), '' ORDER BY slot) AS log FROM quorumkit.quorumkit_log WHERE name = 'main.requests'`,
+    );
+    expect((rows[0] as { log: string }).log.match(/tenant-\d+/g)).toEqual(ids);
+  });
+
   it('lets a later unschedule win, although no instance has polled', async () => {
     stopPolling();
     const url = await newDatabase();
