@@ -1,4 +1,5 @@
 import type { Entry } from '@quorumkit/raft';
+import type { GroupReplica } from '../group/runtime/group-replica.js';
 import { positionRecord } from './core/job-ledger.js';
 import type { JobsEntry } from './core/job-record.js';
 
@@ -7,6 +8,15 @@ const prefix = '{"jobs":';
 /** Encodes changes to the state of scheduled jobs as the data of a `noop` log entry. */
 export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
   return Buffer.from(JSON.stringify({ jobs: entry }));
+}
+
+export async function appendJobsEntry(replica: GroupReplica, entry: JobsEntry): Promise<void> {
+  if (replica.storeCondition !== 'writable') return;
+  const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
+  const { running, flights } = replica;
+  const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });
+  running.submit({ kind: 'propose', proposals: [{ id, data: encodeJobsEntry(entry), kind: 'noop' }] });
+  await outcome;
 }
 
 /** Returns the job changes in a log entry, or undefined if it is any other kind of entry. */
