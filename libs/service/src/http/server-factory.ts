@@ -1,7 +1,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
+import { publicRoutes } from '@toystore/contracts';
+
+import { afterEarlierResponses } from './pipelined-requests.js';
 import { respondWithProblem, type GateLimits, rawProblem, rejectAtGate, type Rejection } from './request-gate.js';
+import { RequestQueue } from './request-queue.js';
+import { resetStalledReaders } from './stalled-readers.js';
 
 export interface ServerLimits extends GateLimits {
   /** Time from the first byte (or the connection) to the end of the headers, in ms. */
@@ -10,6 +15,8 @@ export interface ServerLimits extends GateLimits {
   readonly requestTimeoutMs: number;
   /** How long an idle connection stays open, in ms. */
   readonly keepAliveTimeoutMs: number;
+  /** How long a client may take no byte of a response before its connection is reset, in ms. */
+  readonly sendTimeoutMs: number;
 }
 
 /** How often connections are checked against the timeouts, in ms. A timeout can fire up to this much too late. */
@@ -20,7 +27,10 @@ const headerBytesMax = 16 * 1024;
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 export interface ServerOptions {
-  /** A public server normalizes the request target. An internal server leaves it exactly as it was signed. */
+  /**
+   * A public server normalizes the request target, and queues its requests. An internal server leaves the target
+   * exactly as it was signed, and starts each request immediately.
+   */
   readonly kind: 'public' | 'internal';
   readonly limits: ServerLimits;
 }
@@ -52,6 +62,11 @@ export function endIdleConnections(server: Server): void {
 /** Creates an HTTP server that sends a response body even for malformed requests, and that times out slow clients. */
 export function createHardenedServer(handler: RequestHandler, { kind, limits }: ServerOptions): Server {
   const connections: Connections = { isDraining: false, open: new Set() };
+  const queue = kind === 'public' ? new RequestQueue() : undefined;
+  const start: RequestHandler = (request, response) => {
+    if (connections.isDraining) response.setHeader('connection', 'close');
+    handler(request, response);
+  };
   const server = createServer(
     {
       headersTimeout: limits.headersTimeoutMs,
@@ -72,15 +87,22 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
         respondWithProblem(response, rejection);
         return;
       }
-      if (connections.isDraining) response.setHeader('connection', 'close');
-      handler(request, response);
+      if (queue === undefined || isProbe(request, response)) return start(request, response);
+      afterEarlierResponses(response, () =>
+        queue.add(() => {
+          // The client may have disconnected while its request waited.
+          if (!request.destroyed) start(request, response);
+        }),
+      );
     },
   );
   connectionsOf.set(server, connections);
   server.on('connection', (socket: Socket) => {
+    queue?.noteConnection();
     connections.open.add(socket);
     socket.once('close', () => connections.open.delete(socket));
   });
+  resetStalledReaders(server, connections.open, limits.sendTimeoutMs);
   // Node silently drops headers beyond this count. One extra lets `rejectAtGate` detect that there are too many.
   server.maxHeadersCount = limits.headersMax + 1;
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
@@ -97,6 +119,11 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
     );
   });
   return server;
+}
+
+/** A health check skips the queue, because a restart would only add to an overload. A pipelined one has to wait. */
+function isProbe({ url }: IncomingMessage, response: ServerResponse): boolean {
+  return (url === publicRoutes.live || url === publicRoutes.ready) && response.socket !== null;
 }
 
 /** Responds to a request that failed in the HTTP parser or timed out, and closes the connection. */

@@ -8,6 +8,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Readiness } from '../health/readiness.js';
 import { drainServer } from '../http/drain.js';
 import { listenerUrl } from '@toystore/contracts/settings';
+import { acceptBacklog } from '../http/request-queue.js';
 import { listenAlsoOn } from '../http/second-listener.js';
 import { markDraining } from '../http/server-factory.js';
 import { createJsonLogger, JsonLogger } from '../log/json-logger.js';
@@ -163,7 +164,7 @@ class ProcessRun implements ServiceRun {
     const { host, port } = address;
     await requireReachable(address);
     this.apps.unshift(app);
-    await app.listen(port, host);
+    await app.listen({ port, host, backlog: acceptBacklog });
     const bound = (app.getHttpServer() as Server).address();
     const actual = typeof bound === 'object' && bound !== null ? bound.port : port;
     const url = listenerUrl(host, actual);
