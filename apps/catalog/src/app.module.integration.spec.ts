@@ -52,6 +52,36 @@ describe('the catalog’s GET /products routes', () => {
     expect(Number(after.body['sequence'])).toBeGreaterThan(Number(before.body['sequence']));
   });
 
+  it('send a list only if it has changed since the caller’s ETag', async () => {
+    const app = await start();
+    const list = (tag: unknown) =>
+      app.call({ method: 'GET', url: '/products', headers: { 'if-none-match': String(tag) } });
+    const { etag } = (await list('"none"')).headers;
+
+    const unchanged = await list(etag);
+    await app.debit([sale]);
+    const changed = await list(etag);
+
+    expect([unchanged.statusCode, unchanged.body]).toEqual([304, '']);
+    expect(changed.json()).toMatchObject({ products: [{ quantity: 7 }, {}] });
+  });
+
+  it('do not confirm the list of a replaced catalog that had the same version', async () => {
+    const before = await (await start()).call({ method: 'GET', url: '/products' });
+    store = new MemoryLogStore({ name: 'catalog' });
+    await catalog?.stop();
+    await rm(join(folder, 'catalog.csv'), { force: true });
+    await writeFile(join(folder, 'toys.csv'), 'name,quantity,price\nowl,1,2\n');
+    const headers = { 'if-none-match': String(before.headers.etag) };
+
+    const after = await (await start()).call({ method: 'GET', url: '/products', headers });
+
+    expect(after.json()).toEqual({
+      ...before.json<object>(),
+      products: [{ name: 'owl', quantity: 1, priceCents: 200 }],
+    });
+  });
+
   it('list the products in the order of toys.csv, all at the same catalog version', async () => {
     const app = await start();
 

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCoherence } from '@toystore/chaos';
+import type { ProductList } from '@toystore/contracts';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { CatalogGate } from './catalog-gate.js';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
@@ -100,6 +101,47 @@ describe('the stock that shoppers see', () => {
   it('is never stale at any frontend while three catalogs and the frontends are killed, paused and partitioned', async () => {
     await readUnderFaults({ frontends: 2, catalogs: 3, seed: 42 });
   }, 600_000);
+
+  it('is never stale in a list, while the frontend is partitioned or paused, or the catalog is killed', async () => {
+    sut = await startStoreUnderTest({ stock: 100, faults: true, frontends: 2 });
+    const { store } = sut;
+    const lists = ['/products', '/products?page=1'].map((path) => `${store.urls[1]}${path}`);
+    const tags = new Map<string, string>();
+    /** Returns the stock of the first toy, or else the status, for each list of the second frontend. */
+    const poll = (): Promise<unknown[]> =>
+      Promise.all(
+        lists.map(async (url) => {
+          const response = await fetch(url, { headers: { 'if-none-match': tags.get(url) ?? '"none"' } });
+          const body = await response.text();
+          if (response.status !== 200) return `status ${response.status}`;
+          tags.set(url, response.headers.get('etag') ?? '');
+          return (JSON.parse(body) as ProductList).data[0]?.quantity;
+        }),
+      );
+    const unavailable = ['status 503', 'status 503'];
+    expect([await poll(), await poll()]).toEqual([
+      [100, 100],
+      ['status 304', 'status 304'],
+    ]);
+
+    await store.cut('frontend-2', 'catalog');
+    await buy('tux', 1);
+    expect(await poll()).toEqual(unavailable);
+    await store.heal();
+    expect(await poll()).toEqual([99, 99]);
+
+    await store.pause('frontend-2');
+    await buy('tux', 1);
+    store.resume('frontend-2');
+    expect(await poll()).toEqual([98, 98]);
+
+    await store.kill('catalog');
+    expect(await poll()).toEqual(unavailable);
+    store.start('catalog');
+    await store.waitUntilReady({ limitMs: 60_000 });
+    await buy('tux', 1);
+    expect(await poll()).toEqual([97, 97]);
+  }, 240_000);
 
   it('is current immediately after the frontend or the catalog is killed and restarted', async () => {
     sut = await startStoreUnderTest({ stock: 1000 });

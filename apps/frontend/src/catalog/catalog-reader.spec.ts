@@ -65,10 +65,10 @@ describe('CatalogReader', () => {
     const hang = () => (requestCount++, Promise.reject(timedOut));
     const reader = new CatalogReader({ getProduct: hang, listProducts: hang, getCurrency: hang });
 
-    const [, queued] = await Promise.all([reader.list(), reader.list()]);
+    const [, queued] = await Promise.all([reader.currency(), reader.currency()]);
     expect([queued, requestCount]).toMatchObject([{ detail: expect.stringContaining('within 3000 ms') }, 1]);
     await new Promise(setImmediate);
-    await reader.list();
+    await reader.currency();
     expect(requestCount).toBe(2);
   });
 

@@ -5,6 +5,7 @@ import {
   ConnectionFailedError,
   type CurrencyResult,
   DeadlineExceededError,
+  type ListCallOptions,
   productsMax,
   productsPerPage,
   type StockListResult,
@@ -34,7 +35,7 @@ const timedOut: Unavailable = {
 /**
  * Reads the stock from the catalog on every call. This class does no caching.
  *
- * Each read returns a result or `unavailable` within the deadline (twice the deadline for `list` and `currency`). A
+ * Each read returns a result or `unavailable` within the deadline (twice the deadline for `currency`). A
  * result is never older than the call that requested it.
  */
 @Injectable()
@@ -43,8 +44,6 @@ export class CatalogReader {
   lastRead: { readonly succeeded: boolean; readonly endedAt: number } | undefined;
   /** The keys of the reads that have timed out in this turn of the event loop. See `failQueuedReads`. */
   private readonly timedOutKeys = new Set<string>();
-  /** The list requests, by page number. Concurrent callers that want the same page share a request. */
-  private readonly lists = new Map<number | undefined, NextFlight<StockListResult>>();
   private readonly currencies = new NextFlight(() =>
     this.read('currency', (deadlineMs) => this.catalog.getCurrency({ deadlineMs })),
   );
@@ -70,16 +69,8 @@ export class CatalogReader {
     }
   }
 
-  /** @param page from 1 to {@link pagesMax}; if omitted, all products are returned */
-  list(page?: number): Promise<StockListResult> {
-    let flights = this.lists.get(page);
-    if (flights === undefined) {
-      flights = new NextFlight(() =>
-        this.read(`page ${page}`, (deadlineMs) => this.catalog.listProducts({ page, deadlineMs })),
-      );
-      this.lists.set(page, flights);
-    }
-    return flights.run();
+  list({ page, knownTag }: Pick<ListCallOptions, 'page' | 'knownTag'>): Promise<StockListResult> {
+    return this.read(`page ${page}`, (deadlineMs) => this.catalog.listProducts({ page, knownTag, deadlineMs }));
   }
 
   currency(): Promise<CurrencyResult> {

@@ -1,14 +1,16 @@
+import zlib from 'node:zlib';
 import compress from '@fastify/compress';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { publicRoutes } from '@toystore/contracts';
-import type { FastifyInstance, onSendHookHandler, RouteOptions } from 'fastify';
+import type { FastifyInstance, onSendHookHandler, preSerializationHookHandler, RouteOptions } from 'fastify';
+import { sharedJsonOf } from './prepared-list.js';
 
 /** Lists below this size are sent uncompressed, because compression would not save a packet. */
 export const compressedBytesMin = 1024;
 
 /**
- * Compresses product lists for clients that accept it. Other responses are not compressed: a cached product is served
- * from prepared bytes, and is too small to benefit.
+ * Sends each product list from the bytes that its readers share, and compresses those once for each encoding. Other
+ * responses are not compressed, because they are too small to benefit.
  */
 export async function compressLists(application: NestFastifyApplication): Promise<void> {
   const fastify = application.getHttpAdapter().getInstance() as unknown as FastifyInstance;
@@ -16,12 +18,39 @@ export async function compressLists(application: NestFastifyApplication): Promis
   // The order of the two `onRoute` hooks matters. The first must mark the route before the compression plugin sees it.
   // The second adds `weakenTag` (which makes the ETag weak) so that it runs after compression.
   fastify.addHook('onRoute', (route) => {
-    if (isList(route)) route.compress = {};
+    if (!isList(route)) return;
+    // The plugin passes the payload itself only to the synchronous compressors.
+    route.compress = { threshold: compressedBytesMin, syncThreshold: Infinity, zlib: sharingCompressors() };
+    route.preSerialization = [route.preSerialization ?? [], useSharedJson].flat();
   });
-  await fastify.register(compress, { global: false, encodings: ['br', 'gzip'], threshold: compressedBytesMin });
+  await fastify.register(compress, { global: false });
   fastify.addHook('onRoute', (route) => {
     if (isList(route)) route.onSend = [route.onSend ?? [], weakenTag].flat();
   });
+}
+
+const useSharedJson: preSerializationHookHandler = (_request, reply, body, done) => {
+  const json = sharedJsonOf(body as object);
+  // Fastify sends a serializer's buffer as it is, although its type allows only a string.
+  if (json !== undefined) void reply.serializer(() => json as unknown as string);
+  done(null, body);
+};
+
+type Compressor = (payload: Buffer, options: unknown) => Buffer;
+
+/** Returns `gzipSync` and the other compressors of this Node.js release, under their names. */
+function sharingCompressors(): Record<string, Compressor> {
+  const compressors = Object.entries(zlib).filter(([name]) => /^(?:gzip|deflate|\w+Compress)Sync$/.test(name));
+  return Object.fromEntries(compressors.map(([name, compressor]) => [name, oncePerPayload(compressor as Compressor)]));
+}
+
+function oncePerPayload(compressor: Compressor): Compressor {
+  const results = new WeakMap<Buffer, Buffer>();
+  return (payload, options) => {
+    const result = results.get(payload) ?? compressor(payload, options);
+    results.set(payload, result);
+    return result;
+  };
 }
 
 /**

@@ -7,7 +7,7 @@ import { formatVersion } from '@toystore/cluster/cache';
  * the state's version and a digest of the contents. The digest ensures that a release that formats the same state
  * differently does not respond with 304 to an old ETag.
  */
-export function entityTag(version: Version, contents: string): string {
+export function entityTag(version: Version, contents: string | Buffer): string {
   const digest = createHash('sha256').update(contents).digest('base64url').slice(0, 12);
   return `"${formatVersion(version)}-${digest}"`;
 }

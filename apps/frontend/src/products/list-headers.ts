@@ -1,26 +1,25 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { type ProductList, productsPagePath, productsPerPage, type StockList } from '@toystore/contracts';
+import { productsPagePath, productsPerPage } from '@toystore/contracts';
 import { compressedBytesMin } from './compressed-lists.js';
-import { entityTag } from './entity-tag.js';
-
-interface ListResponse {
-  /** The catalog's response, which has its version and the total number of toys. */
-  readonly list: StockList;
-  /** Undefined if the client requested all toys. */
-  readonly page: number | undefined;
-  readonly body: ProductList;
-}
+import type { PreparedList } from './prepared-list.js';
 
 type ListHeaders = Record<'etag' | 'cache-control', string> & Partial<Record<'vary' | 'link', string>>;
 
 const pathPrefix = /^(?:\/[\w.~-]+)+$/;
 
-/** Returns the response headers of `GET /products`. A 304 has the same headers as a 200. */
-export function listHeaders({ list, page, body }: ListResponse, requestHeaders: IncomingHttpHeaders): ListHeaders {
-  const json = JSON.stringify(body);
-  const headers: ListHeaders = { etag: entityTag(list, json), 'cache-control': 'no-cache' };
+/**
+ * Returns the response headers of `GET /products`. A 304 has the same headers as a 200.
+ *
+ * @param page undefined if the client requested all toys
+ */
+export function listHeaders(
+  { json, etag, total = 0 }: PreparedList,
+  page: number | undefined,
+  requestHeaders: IncomingHttpHeaders,
+): ListHeaders {
+  const headers: ListHeaders = { etag, 'cache-control': 'no-cache' };
   if (json.length >= compressedBytesMin) headers.vary = 'accept-encoding';
-  const hasNextPage = page !== undefined && (list.total ?? 0) > page * productsPerPage;
+  const hasNextPage = page !== undefined && total > page * productsPerPage;
   if (hasNextPage) headers.link = `<${forwardedPrefix(requestHeaders)}${productsPagePath(page + 1)}>; rel="next"`;
   return headers;
 }

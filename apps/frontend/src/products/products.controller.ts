@@ -7,7 +7,7 @@ import { productKeyInPath } from '@toystore/domain/products';
 import { holds as matchesEtag } from '@toystore/service/pages';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { listHeaders } from './list-headers.js';
-import { productView } from './product-mapping.js';
+import { bodyOf } from './prepared-list.js';
 import { ProductListQuery, productNamePipe } from './product-params.js';
 import { ProductTagInterceptor } from './product-tag.interceptor.js';
 import { ApiGetProduct, ApiListProducts } from './products.openapi.js';
@@ -31,14 +31,13 @@ export class ProductsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ProductList | undefined> {
     const list = await this.products.list(page);
-    const body = { data: list.products.map(productView) };
-    const headers = listHeaders({ list, page, body }, request.headers);
+    const headers = listHeaders(list, page, request.headers);
     void reply.headers(headers);
     if (matchesEtag(request.headers['if-none-match'], headers.etag)) {
       void reply.code(304);
       return undefined;
     }
-    return body;
+    return bodyOf(list);
   }
 
   @Get(':name')

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ProductCacheModule } from '../cache/product-cache.module.js';
 import { CatalogModule } from '../catalog/catalog.module.js';
+import { ProductLists } from './product-lists.js';
 import { ProductsController } from './products.controller.js';
 import { ProductsService } from './products.service.js';
 import { SuggestionsService } from './suggestions.service.js';
@@ -9,7 +10,7 @@ import { SuggestionsService } from './suggestions.service.js';
 @Module({
   imports: [CatalogModule, ProductCacheModule],
   controllers: [ProductsController],
-  providers: [ProductsService, SuggestionsService],
+  providers: [ProductLists, ProductsService, SuggestionsService],
   exports: [ProductsService, SuggestionsService],
 })
 export class ProductsModule {}

@@ -1,15 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { absent, versioned } from '@quorumkit/cache';
-import {
-  type ProductAnswer,
-  type ProductName,
-  type StockList,
-  type Unavailable,
-  unreachable,
-} from '@toystore/contracts';
+import { type ProductAnswer, type ProductName, type Unavailable, unreachable } from '@toystore/contracts';
 import { ProblemError } from '@toystore/service';
 import { CatalogReader } from '../catalog/catalog-reader.js';
 import { entityTag } from './entity-tag.js';
+import type { PreparedList } from './prepared-list.js';
+import { ProductLists } from './product-lists.js';
 import { productView } from './product-mapping.js';
 import { SuggestionsService } from './suggestions.service.js';
 import { unknownProduct } from './unknown-product.js';
@@ -28,12 +24,13 @@ export type ProductResult = ReturnType<typeof versioned<TaggedProduct> | typeof 
 export class ProductsService {
   constructor(
     private readonly catalog: CatalogReader,
+    private readonly lists: ProductLists,
     private readonly suggestions: SuggestionsService,
   ) {}
 
   /** @param page the page number, starting at 1; if omitted, all products are returned */
-  async list(page?: number): Promise<StockList> {
-    const response = await this.catalog.list(page);
+  async list(page?: number): Promise<PreparedList> {
+    const response = await this.lists.current(page);
     if (response.kind === 'unavailable') throw unavailable(response);
     return response.list;
   }

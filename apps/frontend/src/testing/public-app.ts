@@ -32,6 +32,8 @@ export class MemoryCatalog {
   /** If set, every request fails with this error. */
   failure: Error | undefined;
   requestCount = 0;
+  /** The number of responses that contained a list. */
+  sentListCount = 0;
   currency: string | undefined;
 
   set(name: string, stock: Omit<StockItem, 'name'>): this {
@@ -55,14 +57,17 @@ export class MemoryCatalog {
     return { kind: 'currency', currency: this.currency };
   }
 
-  async listProducts({ page }: ListCallOptions = {}): Promise<StockListResult> {
+  async listProducts({ page, knownTag }: ListCallOptions = {}): Promise<StockListResult> {
     this.requestCount += 1;
     if (this.failure) throw this.failure;
     const { epoch, sequence } = this;
+    const tag = `"${epoch}.${sequence}"`;
+    if (knownTag === tag) return { kind: 'unchanged' };
+    this.sentListCount += 1;
     const all = [...this.products].map(([name, stock]) => ({ name, ...stock }));
-    if (page === undefined) return { kind: 'stock_list', list: { products: all, epoch, sequence } };
+    if (page === undefined) return { kind: 'stock_list', list: { products: all, epoch, sequence }, tag };
     const products = all.slice((page - 1) * productsPerPage, page * productsPerPage);
-    return { kind: 'stock_list', list: { products, total: all.length, epoch, sequence } };
+    return { kind: 'stock_list', list: { products, total: all.length, epoch, sequence }, tag };
   }
 }
 

@@ -35,9 +35,19 @@ export type StockResult =
 export interface ListCallOptions extends CallOptions {
   /** The page number, starting at 1. By default, all products are returned in one response. */
   readonly page?: number;
+  /** The `tag` of an earlier result for the same page. The result is `unchanged` if that list is still current. */
+  readonly knownTag?: string;
 }
 
-export type StockListResult = { readonly kind: 'stock_list'; readonly list: StockList } | Unavailable;
+export type StockListResult =
+  | {
+      readonly kind: 'stock_list';
+      readonly list: StockList;
+      /** The list's ETag, for `knownTag`. A catalog of 0.10.0 sends none. */
+      readonly tag?: string | undefined;
+    }
+  | { readonly kind: 'unchanged' }
+  | Unavailable;
 
 export type CurrencyResult = ({ readonly kind: 'currency' } & StoredCurrency) | Unavailable;
 
@@ -160,10 +170,16 @@ export class CatalogClient {
    * Lists products in catalog order, all read at the same version. With `page`, it returns that page and the total
    * number of products.
    */
-  async listProducts({ page, ...options }: ListCallOptions = {}): Promise<StockListResult> {
+  async listProducts({ page, knownTag, ...options }: ListCallOptions = {}): Promise<StockListResult> {
     const path = page === undefined ? catalogRoutes.products : productsPagePath(page);
-    const { response, target } = await this.sender.get(path, options);
-    if (response.status === 200) return { kind: 'stock_list', list: readMessage(StockList, response, target) };
+    const headers = { ...options.headers, ...(knownTag !== undefined && { 'if-none-match': knownTag }) };
+    const { response, target } = await this.sender.get(path, { ...options, headers });
+    if (response.status === 304 && knownTag !== undefined) return { kind: 'unchanged' };
+    if (response.status === 200) {
+      const { etag } = response.headers;
+      const tag = typeof etag === 'string' ? etag : undefined;
+      return { kind: 'stock_list', list: readMessage(StockList, response, target), tag };
+    }
     return unavailableOrThrow(readProblem(response), target);
   }
 

@@ -37,6 +37,12 @@ export class ReadStock {
     private readonly epoch: CatalogEpoch,
   ) {}
 
+  /** The version that a read would have now. Undefined while the catalog is starting. */
+  get version(): Version | undefined {
+    const epoch = this.epoch.current;
+    return epoch === undefined ? undefined : { epoch, sequence: this.machine.ledger.sequence };
+  }
+
   /** @param page - Starts at 1, with `productsPerPage` products per page. Omit it to list all products. */
   list(page?: number): StockListRead {
     const epoch = this.epoch.current;
