@@ -8,7 +8,6 @@ import { freePort } from './testing/free-port.js';
 import { Body, Controller, Get, Module, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import {
-  type JobRun,
   type CommittedEntry,
   ForwardToLeader,
   InjectReplicatedLog,
@@ -53,6 +52,7 @@ class AppModule {}
 import { runProgram } from '../test/hosting/example-program.js';
 import { temporaryFolder } from '../test/after-test.js';
 import {
+  type JobRun,
   type Election,
   Fence,
   LeaderCron,

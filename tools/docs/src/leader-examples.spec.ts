@@ -73,6 +73,7 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     'quick-start-imports',
     'retries',
     'job-test',
+    'later-job-test',
     'cls',
     'sentry',
     'sentry-cron',
