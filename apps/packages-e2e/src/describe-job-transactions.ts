@@ -7,7 +7,7 @@ import { generatePrismaClient } from './orm-packages.js';
 import { exampleIn } from './readme-programs.js';
 import { RunningProgram } from './run.js';
 
-/** Generates a module for the `job-transactions` fixture, with the manual's adapter for each ORM. */
+/** Generates a module for the `job-transactions` fixture, with the manual's example and its adapter for each ORM. */
 function adaptersOfTheManual(): string {
   const parameters: Record<string, string> = {
     Prisma: 'tx: Prisma.TransactionClient',
@@ -22,10 +22,13 @@ function adaptersOfTheManual(): string {
   );
   return `
     import type { EntityManager } from '@mikro-orm/postgresql';
-    import type { JobTransaction } from '@quorumkit/leader';
+    import type { JobTransaction, LeaderJobs } from '@quorumkit/leader';
     import { sql } from 'drizzle-orm';
-    import type { db } from './clients.js';
+    import { dataSource, type db, Tenant } from './clients.js';
     import type { Prisma } from './prisma/client.js';
+    export async function ofTheManual(jobs: LeaderJobs, input: Tenant, at: Date) {
+      ${exampleIn('docs/leader/managing-jobs.md', 'transaction')}
+    }
     export const adapters = { ${functions.join('\n')} };`;
 }
 
@@ -54,9 +57,16 @@ export function describeJobTransactions(orms: () => string): void {
 
       await expect(start('writer').printed('READY')).rejects.toThrow(/It printed:\n$/);
 
-      const runs = ['TypeORM', 'Prisma', 'Drizzle', 'MikroORM', 'pg'].map((name) => `RAN ${name} ? $1 '`);
+      const names = ['TypeORM', 'Prisma', 'Drizzle', 'MikroORM', 'pg'];
+      const runs = ['RAN acme {"tenant":"acme"}', ...names.map((name) => `RAN ${name} "? $1 '"`)];
       const outputs = await Promise.all(runs.map((run) => worker.printed(run)));
-      expect(outputs.at(-1)?.match(/^RAN .*/gm)).toEqual(runs);
+      expect(
+        outputs
+          .sort()
+          .at(-1)
+          ?.match(/^RAN .*/gm)
+          ?.sort(),
+      ).toEqual(runs.sort());
     } finally {
       await Promise.all(programs.map((program) => program.end('SIGKILL')));
       await server.dispose();

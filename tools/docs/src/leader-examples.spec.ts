@@ -81,6 +81,8 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     'pino',
     'observe',
     'redaction',
+    'transaction',
+    'transaction-adapters',
   ];
 
   const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));

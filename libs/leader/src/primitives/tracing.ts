@@ -26,6 +26,8 @@ export interface SpanOptions<T> {
    */
   readonly parent?: Carrier;
   readonly describeResult?: (result: T) => Attributes;
+  /** Returns the stack to record for an error. Default: its `stack`. */
+  readonly stackOf?: (error: Error) => string | undefined;
 }
 
 /** Whether the application has started an OpenTelemetry SDK. */
@@ -50,12 +52,17 @@ export function inSpan<T>(name: string, options: SpanOptions<T>, work: () => Pro
       span.end();
     },
     (error: unknown) => {
-      if (error instanceof Error) span.recordException(error);
+      if (error instanceof Error) span.recordException(exceptionOf(error, options.stackOf));
       span.setStatus({ code: errorStatus, ...(error instanceof Error && { message: error.message }) });
       span.end();
     },
   );
   return outcome;
+}
+
+function exceptionOf(error: Error, stackOf = ({ stack }: Error) => stack): Error {
+  const { name, message, code } = error as Error & { readonly code?: unknown };
+  return { name, message, code, stack: stackOf(error) } as Error;
 }
 
 /**

@@ -112,7 +112,7 @@ function recorded(text: string): Promise<unknown> {
   afterAll(() => ((process.argv[1] = script), server?.dispose()));
   beforeEach(async () => {
     await run(`CREATE DATABASE shop${++database}`);
-    jest.spyOn(owner, 'update').mockImplementation(function (this: { application: Application }, change) {
+    jest.spyOn(owner, 'update').mockImplementation(function (this: { application: Application }, change: unknown) {
       return this.application.packageName?.startsWith('old') ? Promise.resolve() : update.call(this, change);
     } as never);
   });

@@ -76,7 +76,7 @@ export class PlacementPolicy {
         ? undefined
         : this.warnOnce(
             'run',
-            `the running job ${JSON.stringify(suspect.name)} may be the cause. It waits until that run ends or exceeds its timeoutMs. On an unrecorded job, such as a @LeaderInterval, timeoutMs needs record: true. Start endless work in an @OnElected method instead, without awaiting it`,
+            `the running job ${JSON.stringify(suspect.name)} may be the cause. It waits until that run ends or exceeds its timeoutMs. On an unrecorded job, such as a short @LeaderInterval, timeoutMs needs record: true. Start endless work in an @OnElected method instead, without awaiting it`,
           );
     this.pause.failed(now);
     this.hasHadContact = false;

@@ -1,4 +1,5 @@
 import type { JobObserver } from '../job-observers.js';
+import { loggedStack } from '../nest/error-stack.js';
 import { inSpan, isTracing } from '../../primitives/tracing.js';
 
 /**
@@ -18,7 +19,7 @@ export function jobSpans(group: string): JobObserver {
       };
       // The active span is never the parent, because a timer inherits it from whichever request happened to set the
       // timer.
-      return inSpan(`job ${job}`, { attributes, parent: trace }, call);
+      return inSpan(`job ${job}`, { attributes, parent: trace, stackOf: loggedStack }, call);
     },
   };
 }

@@ -63,7 +63,10 @@ class Reports {
 
   @LeaderInterval(20, { name: 'tick' })
   tick(): void {
-    throw new Error('no paper');
+    const error = new Error('no paper for hunter2');
+    void error.stack;
+    error.message = 'no paper';
+    throw error;
   }
 }
 
@@ -153,9 +156,10 @@ describe.each([
   });
 
   it('starts a new trace for a scheduled job run, and marks the span as failed if the run fails', async () => {
-    const { parentSpanContext, status } = await ended('job tick');
+    const { parentSpanContext, status, events } = await ended('job tick');
 
     expect([parentSpanContext, status]).toEqual([undefined, { code: 2, message: 'no paper' }]);
+    expect(events[0]?.attributes?.['exception.stacktrace']).toMatch(/^Error: no paper\n +at /);
   });
 
   it('marks the span of a failing command as failed, and the caller still gets the error', async () => {
