@@ -29,7 +29,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       await fleet.until('the handler is known', async () => (await api.call<unknown[]>('jobs', 'list')).length > 0);
       const ids = ['postponed', 'unscheduled', 'paused', 'cancelled', 'kept'];
       // The runs are overdue and held, so the leader starts them as soon as it has read the resume.
-      await call('pause', { hold: true });
+      await call('pause');
       await Promise.all(ids.map((id) => call('schedule', { id, at: new Date(), data: 'today' })));
       worker.signal('SIGSTOP');
 
@@ -38,7 +38,7 @@ for (const [engine, isInstalled, startServer] of engines) {
         call('schedule', { id: 'postponed', at: nextWeek }),
         call('unschedule', 'unscheduled'),
         call('unschedule', 'unknown'),
-        call('pause', { id: 'paused' }),
+        call('pause', { id: 'paused', hold: false }),
         call('cancel', { id: 'cancelled' }),
       ]);
       worker.signal('SIGCONT');
@@ -67,7 +67,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       await first.exited;
 
       await call('schedule', { id: 'before', at: new Date(), data: 'today' });
-      await call('pause');
+      await call('pause', { hold: false });
       await call('schedule', { id: 'during', at: new Date(), data: 'today' });
       await call('resume');
       await call('schedule', { id: 'cron', cron: '* * * * * *', timeZone: 'UTC', data: 'often' });

@@ -304,7 +304,9 @@ for (const [place, isInstalled, open, due] of storagesWithFinishedRun) {
         const { sent } = application.get(Mails);
         const at = new Date(due);
 
-        await jobs.schedule('mail', { id: 'proxied', at, data: 'repeated' });
+        const { data } = (await jobs.list()).find(({ id }) => id === 'proxied') ?? {};
+        await jobs.schedule('mail', { id: 'proxied', at, data });
+        await expect(jobs.schedule('mail', { id: 'proxied', at, data: 'other' })).rejects.toThrow('change id or at');
         await jobs.schedule('mail', { id: 'next', at, data: 'next' });
         await until('the next run has run', () => Promise.resolve(sent.includes('next')));
 

@@ -64,6 +64,22 @@ export const scheduleMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     edits: [['core/replace-schedule.js', 'draft.wasMissed(schedule.at)', 'false']],
   },
   {
+    name: 'started-run-takes-new-data',
+    likelySeed: 1,
+    description: 'A one-off run that has started is accepted again with other data, which never runs.',
+    rule: 'A request with other data for a one-off run that has started is rejected.',
+    breaks: 'Last Request',
+    edits: [['core/started-once.js', 'digest === digestOf(request.data)', 'true']],
+  },
+  {
+    name: 'removal-forgets-started-data',
+    likelySeed: 285,
+    description: 'After its schedule was removed, a one-off run that has started is accepted again with other data.',
+    rule: 'A schedule that is moved or removed remembers a hash of the data of its started run.',
+    breaks: 'Last Request',
+    edits: [['core/started-once.js', 'return remembered ?? ', 'return ']],
+  },
+  {
     name: 'hold-drops-waiting-runs',
     likelySeed: 448,
     description: 'A pause with hold ends waiting runs and retries.',

@@ -54,6 +54,11 @@ export class JobDraft {
     this.state = recorded.state;
   }
 
+  /** The record as it would be with the changes so far. */
+  get current(): RecordedJob {
+    return { state: this.state, history: [...this.recorded.history, ...this.rows] };
+  }
+
   get running(): StoredRow | undefined {
     return runningRowOf(this.state);
   }

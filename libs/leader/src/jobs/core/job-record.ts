@@ -106,6 +106,8 @@ export interface JobState {
   readonly ran?: readonly Span[] | undefined;
   /** The due times of a schedule's latest one-off runs, which must not run again after they have left the history. */
   readonly ranOnceAt?: readonly number[] | undefined;
+  /** A hash of the data of each of the latest one-off runs that had started when the schedule was moved or removed. */
+  readonly onceDigests?: readonly (readonly [at: number, digest: number])[] | undefined;
   /** The time from which the newest due run counts as late, if it has waited in a leader's queue. */
   readonly lateFrom?: number | undefined;
   /** Set if the job exists in the leader's code, but is disabled or stopped there. */

@@ -5,6 +5,7 @@ import type { StoredRow } from './job-record.js';
 import { pause, resume } from './pauses.js';
 import { type JobTarget, recordName } from './record-name.js';
 import { changesDueTimes, removeSchedule, replaceSchedule } from './replace-schedule.js';
+import { startedRunProblem } from './started-once.js';
 
 /**
  * The maximum number of unfinished runs of one job. It is low because every log entry that updates the job repeats all
@@ -40,7 +41,10 @@ interface ScheduleRequest {
 
 interface PauseRequest {
   readonly kind: 'pause';
-  /** If set, queued runs and one-off runs are postponed until the job is resumed, instead of being dropped. */
+  /**
+   * If set, queued runs and one-off runs are postponed until the job is resumed. A stored or forwarded request without
+   * it drops them, in every release, so the default of `LeaderJobs.pause` is applied by the caller.
+   */
   readonly hold?: true | undefined;
 }
 
@@ -68,7 +72,7 @@ type RejectionReason =
 export type JobResponse =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
   | { readonly kind: 'refused'; readonly why: RejectionReason }
-  /** The leader cannot interpret a job request that an instance has queued in the database (`RequestLog`). */
+  /** The leader cannot interpret a stored request, or the request conflicts with a run that has started. */
   | { readonly kind: 'invalid'; readonly problem: string }
   /** The outcome is unknown, because the term ended or the request timed out while its entry was in flight. */
   | { readonly kind: 'indeterminate' };
@@ -176,6 +180,8 @@ function cancelDueTime(draft: JobDraft, dueAt: number): boolean {
 function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobResponse {
   const { schedule: next, data, caller } = request;
   if (!context.hasHandler && !caller?.declaresHandler) return rejected('unknown');
+  const problem = startedRunProblem(draft.current, request);
+  if (problem !== undefined) return { kind: 'invalid', problem };
   const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
   if (needsRoom && !context.hasRoom) return rejected('tooManySchedules');
   replaceSchedule(draft, { schedule: next, data, isOwn: caller?.isRunning === true, catchUpMs: context.catchUpMs });

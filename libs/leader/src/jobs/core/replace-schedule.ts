@@ -3,6 +3,7 @@ import type { JobDraft } from './job-draft.js';
 import { type StoredRow, isUnstartedDueTime } from './job-record.js';
 import { calendarProblem } from './record-problem.js';
 import { reschedule } from './reschedule.js';
+import { rememberStartedData } from './started-once.js';
 
 interface Replacement {
   readonly schedule: Schedule;
@@ -21,6 +22,7 @@ export function changesDueTimes(draft: JobDraft, schedule: Schedule): boolean {
 /** Replaces the timing and the payload of a job's schedule. A run that has already started keeps its old payload. */
 export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchUpMs }: Replacement): void {
   if (!changesDueTimes(draft, schedule) && data === draft.state.data && draft.state.problem === undefined) return;
+  if (changesDueTimes(draft, schedule)) rememberStartedData(draft);
   // If a one-off run is moved to another time, the new payload is meant for that time. A manual run that is already
   // waiting keeps the old payload.
   const isMoved = schedule.kind === 'once' && changesDueTimes(draft, schedule);
@@ -41,6 +43,7 @@ export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchU
 
 /** Removes a job's schedule, but keeps its stored state for the run history and for a run that may be in progress. */
 export function removeSchedule(draft: JobDraft): void {
+  rememberStartedData(draft);
   draft.endWaiting(() => true, 'cancelled');
   const { running } = draft;
   if (running !== undefined) draft.replace(running, { ...running, origin: { isUnscheduled: true } });

@@ -427,11 +427,11 @@ describe('LeaderJobs', () => {
     expect(calls).toHaveLength(1);
   });
 
-  it('returns the outcome "missed" when run() repeats the idempotency key of a queued run that pause() cancelled', async () => {
+  it('returns the outcome "missed" when run() repeats the idempotency key of a queued run that a pause has dropped', async () => {
     await start([everyTenSeconds({}, () => sleep(1000))]);
     await finished(jobs.run('report'));
     const queued = await finished(jobs.run('report', { key: 'k' }));
-    await finished(jobs.pause('report'));
+    await finished(jobs.pause('report', { hold: false }));
     await finished(jobs.resume('report'));
 
     expect([queued, await finished(jobs.run('report', { key: 'k' }))]).toMatchObject([

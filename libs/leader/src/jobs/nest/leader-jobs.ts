@@ -33,8 +33,8 @@ export interface JobTargetOptions extends JobGroupOptions {
 /** The options of `LeaderJobs.pause`. */
 export interface PauseOptions extends JobTargetOptions {
   /**
-   * If true, the job's waiting runs, retries and one-off runs are kept during the pause, and start after `resume`. By
-   * default, pausing drops them.
+   * Whether the job's waiting runs, retries and one-off runs are kept during the pause, and start after `resume`. With
+   * false, the pause drops them. Default: true.
    */
   readonly hold?: boolean | undefined;
 }
@@ -76,8 +76,8 @@ export interface RunOptions extends JobTargetOptions {
  *   running.
  * - The time of a request comes from the caller's clock. The leader keeps it between the job's last recorded time and
  *   its own present, so a wrong clock can shift the effect but cannot reorder requests.
- * - A due time that passed without a leader, before a pause without `hold`, is caught up only if the `resume` is stored
- *   too. Otherwise it is dropped.
+ * - A due time that passed without a leader, before a pause with `hold: false`, is caught up only if the `resume` is
+ *   stored too. Otherwise it is dropped.
  *
  * With embedded Raft, requests go to the leader's URL, and fail with `NoLeaderError` if there is no leader for 5 s.
  */
@@ -138,6 +138,10 @@ export class LeaderJobs {
    * retries for which a one-off run is waiting. A recurring run keeps its retries until the next due time. A manual run
    * that has not started stays queued, and gets the new data unless that data belongs to a new `at`.
    *
+   * A one-off run never starts twice. Once it has started, a call with the same `id` and `at` resolves if its `data` is
+   * equal, in any order of keys, and otherwise rejects. After a schedule has been moved or removed, this comparison
+   * covers its latest eight runs. A `missed` run becomes due again, with the new data.
+   *
    * A handler can schedule its own next step under the same `id`. If the attempt then fails, it keeps its retries. A
    * next step with `at` starts only after those retries have ended, so each retry can safely schedule it again.
    *
@@ -146,7 +150,7 @@ export class LeaderJobs {
    * With `transaction`, the call resolves when it has inserted a row. If that statement fails, the transaction is
    * aborted. An error of the statement is rethrown as it is, unless it shows that the connection is the wrong one.
    *
-   * @throws `InvalidJobRequestError` if the options are invalid.
+   * @throws `InvalidJobRequestError` if the options are invalid, or this one-off run has started with other data.
    * @throws `UnknownJobError` if neither this instance nor the group knows the handler.
    * @throws `JobRefusedError` if the request cannot be carried out at present.
    * @throws `NoLeaderError` if neither a leader nor the log's server accepted the request. Nothing was changed.
@@ -239,21 +243,29 @@ export class LeaderJobs {
     return false;
   }
 
+  /** @internal Cancels the given run and no other. Resolves to false if that run has ended. */
+  async cancelRun(
+    name: string,
+    { id, dueAt, key, group }: JobTargetOptions & { readonly dueAt: Date; readonly key?: string | undefined },
+  ): Promise<boolean> {
+    return !(await this.request({ kind: 'cancel', job: name, id, dueAt: dueAt.getTime(), key }, group)).replayed;
+  }
+
   /**
-   * Pauses a job. Once the promise resolves, no attempt starts until `resume` is called. A running attempt may finish,
-   * and waiting runs are ended unless `hold` is set. Pausing a handler pauses all its schedules.
+   * Pauses a job. Once the promise resolves, no attempt starts until `resume` is called. A running attempt may finish.
+   * Pausing a handler pauses all its schedules.
    *
-   * With `hold: true`, waiting runs, retries and one-off runs that become due are kept, and their `catchUpMs` counts
-   * from `resume`. A pause without `hold` logs how many runs it has dropped, including those that an earlier `hold`
-   * kept. If both a schedule and its handler are paused, the schedule's own pause decides whether runs are kept.
+   * Waiting runs, retries and one-off runs that become due are kept, and their `catchUpMs` counts from `resume`. A
+   * pause with `hold: false` drops them, including those that an earlier pause has kept, and logs how many it has
+   * dropped. If both a schedule and its handler are paused, the schedule's own pause decides whether runs are kept.
    */
-  async pause(name: string, { id, hold, group }: PauseOptions = {}): Promise<void> {
+  async pause(name: string, { id, hold = true, group }: PauseOptions = {}): Promise<void> {
     await this.request({ kind: 'pause', job: name, id, hold: hold === false ? undefined : hold }, group);
   }
 
   /**
-   * Resumes a paused job, and starts the runs that `pause` with `hold: true` has kept waiting. Recurring runs that were
-   * due during the pause are skipped.
+   * Resumes a paused job, and starts the runs that the pause has kept waiting. Recurring runs that were due during the
+   * pause are skipped. A schedule stays paused while its handler is paused.
    */
   async resume(name: string, { id, group }: JobTargetOptions = {}): Promise<void> {
     await this.request({ kind: 'resume', job: name, id }, group);

@@ -222,7 +222,6 @@ describe('replacing a job schedule', () => {
   });
 
   it.each<[string, object, boolean]>([
-    ['one-off', { at: at(10_000) }, false],
     ['recurring', { cron: '10 0 * * * *', timeZone: 'UTC' }, false],
     ['manual', { at: nextWeek }, true],
   ])(
@@ -325,7 +324,7 @@ describe('a job run that waits for a concurrency slot', () => {
 
 describe('pausing a job', () => {
   it.each([undefined, 'a'])(
-    'with hold: true defers a pending retry and a due one-off run until resume(), instead of discarding them (paused schedule id: %p)',
+    'by default defers a pending retry and a due one-off run until resume(), instead of discarding them (paused schedule id: %p)',
     async (id) => {
       const failsFirst: JobMethod = ({ attempt, dueAt }) => {
         if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
@@ -336,7 +335,7 @@ describe('pausing a job', () => {
       await schedule({ id: 'b', at: at(5000) });
       await clock.advance(2000);
 
-      await finished(Promise.all([id, id && 'b'].map((each) => jobs.pause('report', { id: each, hold: true }))));
+      await finished(Promise.all([id, id && 'b'].map((each) => jobs.pause('report', { id: each }))));
       await clock.advance(10_000);
       await stop();
       await start(providers);
@@ -349,12 +348,12 @@ describe('pausing a job', () => {
     },
   );
 
-  it("with hold: true (keep pending runs) defers a cron job's pending retry, but still skips cron runs that become due during the pause", async () => {
+  it("by default defers a cron job's pending retry, but still skips cron runs that become due during the pause", async () => {
     const failsFirst: JobMethod = ({ attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);
     await start([everyTenSeconds({ retries: 1, retryDelayMs: 3000 }, failsFirst)]);
     await clock.advance(11_000);
 
-    await finished(jobs.pause('report', { hold: true }));
+    await finished(jobs.pause('report'));
     await clock.advance(11_000);
     await finished(jobs.resume('report'));
     await clock.advance(1000);
@@ -362,13 +361,13 @@ describe('pausing a job', () => {
     expect(await history()).toEqual(['00:00:10 done #2', '00:00:20 paused']);
   });
 
-  it('discards its waiting runs by default, logs one warning about them, and allows them to be scheduled again', async () => {
+  it('with hold: false discards its waiting runs, logs one warning about them, and allows them to be scheduled again', async () => {
     await start([handler({ concurrency: 1 }, () => sleep(1000))]);
     const scheduleAll = () =>
       finished(Promise.all([...'abcd'].map((id) => jobs.schedule('report', { id, at: at(1) }))));
     await scheduleAll();
     await clock.advance(100);
-    await finished(jobs.pause('report'));
+    await finished(jobs.pause('report', { hold: false }));
     await clock.advance(3000);
     await finished(jobs.resume('report'));
 

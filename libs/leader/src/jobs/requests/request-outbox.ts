@@ -11,6 +11,7 @@ import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
 import { type JobTarget, recordName } from '../core/record-name.js';
+import { startedRunProblem } from '../core/started-once.js';
 import { type Delivery, batchLength } from './request-batch.js';
 import type { RequestChannel } from './request-channel.js';
 import type { JobTransaction } from './request-inbox.js';
@@ -86,6 +87,8 @@ export class RequestOutbox {
     const caller = request.caller ?? this.callerOf(request);
     const isHandler = caller.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
+    const problem = startedRunProblem(this.ledger.jobs.get(recordName(request)), request);
+    if (problem !== undefined) throw new InvalidJobRequestError(problem);
     return caller;
   }
 

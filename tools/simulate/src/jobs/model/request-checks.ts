@@ -94,8 +94,17 @@ export class RequestChecks {
 
   private decided(request: JobRequest, response: JobResponse | undefined, at: number): void {
     const { kind, id } = request;
+    if (response?.kind === 'invalid' && this.hasStarted(request)) return;
     const isAccepted = response?.kind === 'recorded' && !(kind === 'unschedule' && response.replayed);
     check(isAccepted === this.model.apply(request, at), `${kind} of ${id} has the result ${JSON.stringify(response)}`);
+  }
+
+  /** Whether the request schedules a one-off run that has started. Every batch has other data. */
+  private hasStarted(request: JobRequest): boolean {
+    if (request.kind !== 'schedule' || request.schedule.kind !== 'once') return false;
+    const { at } = request.schedule;
+    const { state, history = [] } = this.ledger.jobs.get(recordName(request)) ?? {};
+    return [...history, ...(state?.open ?? [])].some(({ dueAt, key, attempt }) => dueAt === at && !key && attempt > 0);
   }
 
   private checkAttempts(name: string, row: StoredRow): void {

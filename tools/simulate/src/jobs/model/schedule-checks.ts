@@ -53,6 +53,11 @@ export class ScheduleChecks {
         assertionsOn(name, row)(!isKept || isAt(row), 'Last Request', 'kept its retries although it was moved');
       }
     const earlier = [...history, ...before.open].filter(isAt);
+    const started = earlier.find(({ attempt, outcome }) => attempt > 0 && outcome !== 'running');
+    if (started !== undefined && this.firstData.has(runOf(name, started))) {
+      const isSame = state.data === this.firstData.get(runOf(name, started));
+      assertionsOn(name, started)(isSame, 'Last Request', 'had started, and was accepted again with other data');
+    }
     const isDue = state.nextDueAt === at || [...rows, ...state.open].some(isAt);
     if (hasHistory && earlier[0] !== undefined && earlier.every(({ outcome }) => outcome === 'missed'))
       assertionsOn(name, earlier[0])(isDue, 'Last Request', 'was missed, and scheduling it again did nothing');
