@@ -350,7 +350,7 @@ class Jobs {
       );
 
       await cancel().press('Enter');
-      await shown('Cancelled the run');
+      await shown('Cancellation requested for the run');
       await cancel().waitFor({ state: 'detached' });
 
       expect(await focused()).toBe('Pause: sync / a');

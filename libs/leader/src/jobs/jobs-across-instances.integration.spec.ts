@@ -3,6 +3,7 @@ import type { Provider, Type } from '@nestjs/common';
 import { SchedulerRegistry } from '@nestjs/schedule';
 import { type Instance, onEachEngine } from '../../test/jobs/job-instances.js';
 import { until } from '../../test/until.js';
+import { InvalidJobRequestError } from '../primitives/errors/leader-errors.js';
 import { LeaderCron } from './nest/leader-cron.decorator.js';
 import { LeaderInterval } from './nest/leader-interval.decorator.js';
 import { LeaderJob } from './nest/leader-job.decorator.js';
@@ -89,7 +90,7 @@ onEachEngine((startGroup, engine) => {
     await until('a leader', () => serves(instance));
     await jobs.schedule('mail', { id: 'ada', at: nextWeek });
 
-    await jobs.pause('mail', { hold: true });
+    await jobs.pause('mail');
     await fetch(`${url}/jobs/resume?name=mail`, { method: 'POST' });
     await fetch(`${url}/leader/job-requests`, {
       method: 'POST',
@@ -104,7 +105,49 @@ onEachEngine((startGroup, engine) => {
     ]);
   });
 
-  if (engine === 'embedded Raft') return;
+  it('a pause that another process requests without hold drops one-off runs, as it does in earlier releases', async () => {
+    const [instance] = await startGroup([{ providers: [Mail] }]);
+    const { jobs, url, group } = instance;
+    await until('a leader', () => serves(instance));
+    await jobs.schedule('mail', { id: 'ada', at: nextWeek });
+
+    await fetch(`${url}/leader/job-requests`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ group, timeoutMs: 30_000, kind: 'pause', job: 'mail' }),
+    });
+    await jobs.schedule('mail', { id: 'bob', at: new Date() });
+
+    expect(await until('the row', async () => (await jobs.history('mail'))[0])).toMatchObject({ reason: 'paused' });
+  });
+
+  it('a follower rejects other data for a one-off run that has started, also without a leader', async () => {
+    const [worker, api] = await startGroup([{ providers: [Mail] }, { providers: [Mail], lead: false }]);
+    await until('a leader', () => serves(worker));
+    const at = new Date();
+    const schedule = (data: string): Promise<void> => api.jobs.schedule('mail', { id: 'ada', at, data });
+    await schedule('old');
+    await until('the run', async () => (await api.jobs.history('mail'))[0]?.outcome === 'done');
+
+    await schedule('old');
+    await expect(schedule('new')).rejects.toThrow(InvalidJobRequestError);
+    await worker.stop();
+    await expect(schedule('new')).rejects.toThrow(InvalidJobRequestError);
+  });
+
+  if (engine === 'embedded Raft') {
+    it('the jobs page and its JSON say that the state is unconfirmed once the quorum is lost', async () => {
+      const [worker, api] = await startGroup([{ providers: [Mail] }, { providers: [], lead: false }]);
+      const read = async (path: string): Promise<string> => (await fetch(`${api.url}/jobs${path}`)).text();
+      await until('a confirmed list', async () => /^(?!.*unconfirmed).*"mail"/.test(await read('/list')));
+
+      await worker.stop();
+
+      expect(await read('')).toMatch(/cannot confirm the state of group.*shows the state of [\d.]+ m?s ago/);
+      expect(JSON.parse(await read('/list'))).toMatchObject([{ unconfirmedGroups: [{ ageMs: expect.any(Number) }] }]);
+    });
+    return;
+  }
 
   it('the jobs page and the metrics of an instance that cannot lead count the requests that wait for a leader', async () => {
     const [worker, api] = await startGroup([{ providers: [Mail] }, { providers: [], lead: false }]);

@@ -49,6 +49,7 @@ export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, 
   if (problem !== undefined) status.problem = problem;
   if (failing) status.failing = true;
   if (isHeld(state, handler)) status.held = true;
+  if (id !== undefined && paused) status.pausedBy = !state.paused ? 'handler' : handler?.paused ? 'both' : 'schedule';
   if (state.isOverrunning) status.overrunning = true;
   if (wait !== undefined) status.waiting = { reason: wait.reason, since: dateOf(wait.since) ?? new Date(now) };
   return status;
@@ -70,6 +71,7 @@ export function showRow(row: StoredRow, id?: string): JobRow {
     count: row.lastDueAt === undefined ? 1 : (row.count ?? null),
   };
   if (id !== undefined) shown.id = id;
+  if (row.ownership?.isCancelled) shown.cancelRequested = true;
   const { stack, earlierErrors } = row.outcome === 'running' ? failureDetails(row.ownership?.previous) : row;
   if (stack !== undefined) shown.stack = stack;
   if (earlierErrors !== undefined) shown.earlierErrors = earlierErrors;

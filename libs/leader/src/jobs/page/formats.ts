@@ -2,6 +2,16 @@ import { type Markup, markup } from './markup.js';
 
 export const none = markup`<span class="quiet">–</span>`;
 
+/** Renders what replaces a table without rows. It can take the focus, for when the focused row was the last one. */
+export function emptyOf(content: Markup | string): Markup {
+  return markup`<p class="empty" tabindex="-1">${content}</p>`;
+}
+
+/** Renders what replaces a job that cannot be shown, such as a schedule that was removed. */
+export function missingOf(text: string): Markup {
+  return emptyOf(markup`${text} <a href="?">Show all jobs</a>`);
+}
+
 /** Renders a time in UTC. The page's script converts it to the reader's time zone. */
 export function timeOf(time: Date | null): Markup {
   return time === null ? none : markup`<time datetime="${time.toISOString()}">${time.toISOString()}</time>`;

@@ -2,7 +2,7 @@ import { titleOf } from '../job-lists.js';
 import type { JobCondition, JobRow, JobStatus, ScheduleCounts, WaitReason } from '../job-views.js';
 import { needsAttention } from '../needs-attention.js';
 import { describeOverruns, explainWait } from './explain-waits.js';
-import { countOf, distanceOf, none, numberOf, queryOf, spanOf, timeOf } from './formats.js';
+import { countOf, distanceOf, emptyOf, missingOf, none, numberOf, queryOf, spanOf, timeOf } from './formats.js';
 import { type Markup, markup } from './markup.js';
 
 export const conditionLabels: Readonly<Record<JobCondition, string>> = {
@@ -13,8 +13,16 @@ export const conditionLabels: Readonly<Record<JobCondition, string>> = {
   paused: 'paused',
 };
 
+const pauseLabels: Readonly<Record<NonNullable<JobStatus['pausedBy']>, string>> = {
+  schedule: 'by its own pause',
+  handler: 'by the pause of its handler',
+  both: 'by its own pause and that of its handler',
+};
+
 export interface TableContext {
   hasLeader(group: string): boolean;
+  /** The groups whose state may be out of date. */
+  readonly unconfirmed?: ReadonlySet<string> | undefined;
   readonly namesGroups?: boolean;
   /** The `@LeaderJob` handler whose schedules the table lists. It is undefined in other tables. */
   readonly handler?: JobStatus | undefined;
@@ -35,7 +43,12 @@ export function historyView(job: JobStatus | undefined, rows: readonly JobRow[],
     Actions: (row) => (job === undefined ? none : againButtonOf(job, row)),
   };
   const history = table('History', rows, cells, failuresOf);
-  return markup`${jobsTable(job === undefined ? [] : [job], { ...context, namesGroups: true })}<h2>History</h2>${rows.length === 0 ? markup`<p class="empty">The job has not been due yet.</p>` : history}`;
+  if (job === undefined)
+    return markup`${missingOf('This schedule has been removed.')}${rows.length > 0 && markup`<h2>History</h2>${history}`}`;
+  const empty = context.unconfirmed?.has(job.group)
+    ? 'This instance knows of no run.'
+    : 'The job has not been due yet.';
+  return markup`${jobsTable([job], { ...context, namesGroups: true })}<h2>History</h2>${rows.length === 0 ? emptyOf(empty) : history}`;
 }
 
 export function jobsTable(jobs: readonly JobStatus[], context: TableContext): Markup {
@@ -43,7 +56,8 @@ export function jobsTable(jobs: readonly JobStatus[], context: TableContext): Ma
   const cells: Record<string, (job: JobStatus) => Markup> = {
     [handler === undefined ? 'Job' : 'Schedule']: (job) => nameOf(job, context),
     'Last outcome': (job) => lastOutcomeOf(job, context),
-    Now: (job) => (job.schedules === undefined ? activityOf(job, context) : activitiesOf(job, job.schedules, context)),
+    Now: (job) =>
+      markup`${job.schedules === undefined ? activityOf(job, context) : activitiesOf(job, job.schedules, context)}${context.unconfirmed?.has(job.group) === true && markup`<small class="wrong">not confirmed</small>`}`,
     Next: (job) => nextOf(job, context),
     Actions: buttonsOf,
   };
@@ -63,7 +77,7 @@ function nameOf(job: JobStatus, context: TableContext): Markup {
     schedules === undefined
       ? markup`<code>${schedule}</code> ${timeZone}`
       : markup`<a id="open${link}" href="${collapseLink ?? schedulesLinkOf(job, context)}" aria-expanded="${String(collapseLink !== undefined)}">${countOf(schedules.total, 'schedule')}</a>`;
-  return markup`<a id="${link}" href="${link}"><b><bdi>${titleOf(job)}</bdi></b></a><small>${kind}${context.namesGroups === true && ` · ${group}`}</small>${data !== null && markup`<small><code>${excerptOf(JSON.stringify(data))}</code></small>`}`;
+  return markup`<a id="${link}" class="name" href="${link}"><b><bdi>${titleOf(job)}</bdi></b></a><small>${kind}${context.namesGroups === true && ` · ${group}`}</small>${data !== null && markup`<small><code>${excerptOf(JSON.stringify(data))}</code></small>`}`;
 }
 
 function lastOutcomeOf(job: JobStatus, context: TableContext): Markup {
@@ -114,10 +128,10 @@ function activitiesOf(job: JobStatus, counts: ScheduleCounts, context: TableCont
 }
 
 function nextOf(job: JobStatus, context: TableContext): Markup {
-  const { paused, held, stopped, isOnLeader, nextDueAt } = job;
+  const { paused, pausedBy, held, stopped, isOnLeader, nextDueAt } = job;
   if (!isOnLeader) return markup`<span class="badge wrong">not on the leader</span>`;
   if (paused)
-    return markup`<span class="badge waiting">paused</span><small>${held ? 'waiting and one-off runs are kept' : 'due runs are dropped'}</small>`;
+    return markup`<span class="badge waiting">paused</span>${pausedBy !== undefined && markup`<small>${pauseLabels[pausedBy]}</small>`}<small>${held ? 'waiting and one-off runs are kept' : 'due runs are dropped'}</small>`;
   if (stopped) return markup`<span class="badge waiting">disabled</span>`;
   const pausedSchedules = badgeOf(job, 'paused', context);
   if (nextDueAt === null) return pausedSchedules || none;
@@ -152,17 +166,27 @@ function ageOf(time: Date): string {
 }
 
 function buttonsOf(job: JobStatus): Markup {
-  const { name, id, group, schedule, paused, current, isOnLeader } = job;
+  const { name, id, group, schedule, paused, pausedBy, current, isOnLeader } = job;
   const query = queryOf({ name, id, group });
   const button = (action: string, label: string, { place = action, isDisabled = false } = {}): Markup =>
     markup` <button id="${place}${query}" name="${action}" value="${query}" aria-label="${label}: ${titleOf(job)}" ${isDisabled && 'disabled'}>${label}</button>`;
   return markup`${[
     isOnLeader && schedule !== 'handler' && button('run', 'Run now', { isDisabled: paused }),
+    // The button changes only the row's own pause.
     isOnLeader &&
-      (paused ? button('resume', 'Resume', { place: 'toggle' }) : button('pause', 'Pause', { place: 'toggle' })),
-    current !== null && button('cancel', 'Cancel'),
+      (paused && pausedBy !== 'handler'
+        ? button('resume', 'Resume', { place: 'toggle' })
+        : button('pause', 'Pause', { place: 'toggle' })),
+    current !== null && cancelButtonOf(job, current),
     (id !== null || !isOnLeader) && button('remove', 'Remove'),
   ]}`;
+}
+
+/** The button's id names its run too, so that the page treats the button of the next run as another button. */
+function cancelButtonOf(job: JobStatus, { dueAt, key }: JobRow): Markup {
+  const { name, id, group } = job;
+  const query = queryOf({ name, id, group, dueAt: dueAt.toISOString(), key });
+  return markup` <button id="cancel${query}" name="cancel" value="${query}" aria-label="Cancel: ${titleOf(job)}" title="The run that was due at ${dueAt.toISOString()}">Cancel</button>`;
 }
 
 function againButtonOf({ name, group, paused, isOnLeader }: JobStatus, row: JobRow): Markup {
@@ -192,11 +216,12 @@ function table<T>(
 }
 
 function outcomeOf(row: JobRow): Markup {
-  const { outcome, reason, attempt, error, retryAt, startedAt, instance } = row;
+  const { outcome, reason, attempt, error, retryAt, startedAt, instance, cancelRequested } = row;
   return markup`<span class="badge ${needsAttention(row) ? 'wrong' : outcome}">${outcome}</span> ${[
     reason,
     outcome !== 'waiting' && attempt > 1 && `attempt ${attempt}`,
     outcome === 'running' && startedAt && markup`<small>on ${instance}, started ${distanceOf(startedAt)}</small>`,
+    cancelRequested === true && markup`<small class="waiting">Cancellation requested</small>`,
     retryAt && markup`<small>attempt ${attempt + 1} ${distanceOf(retryAt)}</small>`,
     error !== null && markup`<samp>${error}</samp>`,
   ]}`;

@@ -3,18 +3,24 @@ import { Get, Injectable, type OnModuleInit, Post, Req, Res } from '@nestjs/comm
 import { ModuleRef, ModulesContainer } from '@nestjs/core';
 import { type JobLists, titleOf } from '../job-lists.js';
 import type { JobCondition, JobRow } from '../job-views.js';
-import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
+import { leaderErrorStatus } from '../../primitives/errors/leader-error-status.js';
+import { InvalidOptionsError, LeaderError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import { continueTrace } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
 import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
 import { toHttp } from '../../nest/http/leader-error-response.js';
 import type { MemberReply } from '../../nest/http/member-call.js';
+import { publicMessage } from '../../nest/http/public-text.js';
 import { badRequest } from '../../nest/http/requests.js';
-import { LeaderJobs } from '../nest/leader-jobs.js';
+import { LeaderJobs, groupWith } from '../nest/leader-jobs.js';
+import { missingOf } from './formats.js';
 import { historyView } from './job-tables.js';
 import { type Selection, listView } from './list-view.js';
+import type { Markup } from './markup.js';
+import { errorPageHeader } from './page-script.js';
 import { type GroupSummary, contentSecurityPolicy, pageOf } from './page.js';
 import { rejectOtherOrigin } from './same-origin.js';
+import { type UnconfirmedGroup, markedRows, watchConfirmation } from './unconfirmed-groups.js';
 
 interface Request {
   readonly url: string;
@@ -56,62 +62,81 @@ export class JobsController implements OnModuleInit {
 
   @Get()
   async page(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    const page = await responseTo(request, async (query) => {
-      const { name, id, group } = query;
-      // `list` and `history` wait until this instance has caught up with the log, so the local reads below are up to
-      // date too.
-      const [jobs, history] = await Promise.all([
-        this.jobs.list({ group, name, schedules: false }),
-        name === undefined ? undefined : this.jobs.history(name, { id, group, limit: historyRowsMax }),
-      ]);
-      const hosted = this.providers.get(LeaderGroups, { strict: false });
-      const groups = await Promise.all(hosted.all.map(summaryOf));
-      const listsOf = (called: string): JobLists => (hosted.find(called) as HostedGroup).jobs.lists;
-      const hasLeader = (called: string): boolean => hosted.find(called)?.election.state().leader !== undefined;
-      const [job] = jobs;
-      const shown = job && id !== undefined ? listsOf(job.group).status({ job: job.name, id }) : job;
-      return pageOf({
-        job: name === undefined ? undefined : titleOf({ name, id: id ?? null }),
-        groups,
-        view:
-          history === undefined
-            ? listView({ jobs, listsOf, hasLeader }, query)
-            : historyView(shown, history, { hasLeader, handler: id === undefined ? undefined : job }),
-      });
+    const { status, page } = await responseTo(request, async (query) => {
+      const { name, id = null } = query;
+      const { all } = this.groupsOfApplication;
+      const unconfirmedOf = watchConfirmation(all);
+      // The page describes every group, also if it shows the jobs of only one.
+      const others = query.group === undefined ? [] : all.filter(({ config }) => config.name !== query.group);
+      const [[read]] = await Promise.all([Promise.allSettled([this.readView(query)]), catchUp(others)]);
+      const unconfirmed = unconfirmedOf();
+      const names = new Set(unconfirmed.map((group) => group.name));
+      const { status, view } =
+        read.status === 'fulfilled' ? { status: 200, view: read.value(names) } : errorView(read.reason, query, names);
+      const groups = await Promise.all(all.map((group) => summaryOf(group, unconfirmed)));
+      return { status, page: pageOf({ job: name === undefined ? undefined : titleOf({ name, id }), groups, view }) };
     });
     reply.header('content-security-policy', contentSecurityPolicy);
-    send(reply, 'text/html', page);
+    if (status !== 200) reply.header(errorPageHeader, 'true');
+    send(reply, 'text/html', page, status);
+  }
+
+  /** Reads what the page shows. The result renders it, given the groups whose state these reads could not confirm. */
+  private async readView(query: Query): Promise<(unconfirmed: ReadonlySet<string>) => Markup> {
+    const { name, id, group } = query;
+    // `list` and `history` wait until this instance has caught up with the log, so the local reads below are up to date
+    // too.
+    const [jobs, history] = await Promise.all([
+      this.jobs.list({ group, name, schedules: false }),
+      name === undefined ? undefined : this.jobs.history(name, { id, group, limit: historyRowsMax }),
+    ]);
+    const hosted = this.groupsOfApplication;
+    const listsOf = (called: string): JobLists => (hosted.find(called) as HostedGroup).jobs.lists;
+    const hasLeader = (called: string): boolean => hosted.find(called)?.election.state().leader !== undefined;
+    if (history === undefined) return (unconfirmed) => listView({ jobs, listsOf, hasLeader, unconfirmed }, query);
+    const [job] = jobs;
+    // This instance declares the job, but has not read a record of it.
+    if (job === undefined) throw new UnknownJobError(name as string);
+    const shown = id === undefined ? job : listsOf(job.group).status({ job: job.name, id });
+    const handler = id === undefined ? undefined : job;
+    return (unconfirmed) => historyView(shown, history, { hasLeader, unconfirmed, handler });
   }
 
   @Get('list')
   list(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
-    return sendJson(request, reply, async ({ group, name, search, only, schedules, limit, offset }) => {
-      const jobs = await this.jobs.list({
-        group,
-        name,
-        search,
-        only: only as JobCondition | undefined,
-        schedules: booleanOf('schedules', schedules),
-        limit: numberOf(limit),
-        offset: numberOf(offset),
-      });
-      return jobs.map((job) => ({ ...job, current: withDetails(job.current), last: withDetails(job.last) }));
-    });
+    return sendJson(request, reply, ({ group, name, search, only, schedules, limit, offset }) =>
+      markedRows(this.groupsCalled(group), async () => {
+        const jobs = await this.jobs.list({
+          group,
+          name,
+          search,
+          only: only as JobCondition | undefined,
+          schedules: booleanOf('schedules', schedules),
+          limit: numberOf(limit),
+          offset: numberOf(offset),
+        });
+        return jobs.map((job) => ({ ...job, current: withDetails(job.current), last: withDetails(job.last) }));
+      }),
+    );
   }
 
   @Get('groups')
   groups(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     return sendJson(request, reply, async () => {
-      const { all } = this.providers.get(LeaderGroups, { strict: false });
-      await Promise.allSettled(all.map(async ({ jobs }) => jobs.catchUp()));
-      return Promise.all(all.map(summaryOf));
+      const { all } = this.groupsOfApplication;
+      const unconfirmedOf = watchConfirmation(all);
+      await catchUp(all);
+      const unconfirmed = unconfirmedOf();
+      return Promise.all(all.map((group) => summaryOf(group, unconfirmed)));
     });
   }
 
   @Get('history')
   history(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     return sendJson(request, reply, ({ name, id, group, limit }) =>
-      this.jobs.history(required(name), { id, group, limit: numberOf(limit) }),
+      markedRows(this.groupsCalled(group), () =>
+        this.jobs.history(required(name), { id, group, limit: numberOf(limit) }),
+      ),
     );
   }
 
@@ -126,8 +151,10 @@ export class JobsController implements OnModuleInit {
   @Post('cancel')
   cancel(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     rejectOtherOrigin(request.headers);
-    return sendJson(request, reply, async ({ name, id, group }) => ({
-      cancelled: await this.jobs.cancel(required(name), { id, group }),
+    return sendJson(request, reply, async ({ name, id, group, dueAt, key }) => ({
+      cancelled: await ((dueAt ?? key) === undefined
+        ? this.jobs.cancel(required(name), { id, group })
+        : this.jobs.cancelRun(required(name), { id, group, dueAt: new Date(dueAt ?? Number.NaN), key })),
     }));
   }
 
@@ -145,7 +172,7 @@ export class JobsController implements OnModuleInit {
   pause(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group, hold: given }) => {
-      const hold = booleanOf('hold', given);
+      const hold = booleanOf('hold', given) ?? true;
       await this.jobs.pause(required(name), { id, group, hold });
       return { paused: true, ...(hold && { held: true }) };
     });
@@ -155,9 +182,20 @@ export class JobsController implements OnModuleInit {
   resume(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group }) => {
-      await this.jobs.resume(required(name), { id, group });
-      return { paused: false };
+      const job = required(name);
+      await this.jobs.resume(job, { id, group });
+      const handler =
+        id === undefined ? undefined : groupWith(job, this.groupsCalled(group)).jobs.lists.status({ job });
+      return handler?.paused ? { paused: true, pausedBy: 'handler' } : { paused: false };
     });
+  }
+
+  private get groupsOfApplication(): LeaderGroups {
+    return this.providers.get(LeaderGroups, { strict: false });
+  }
+
+  private groupsCalled(name: string | undefined): readonly HostedGroup[] {
+    return this.groupsOfApplication.all.filter(({ config }) => config.name === (name ?? config.name));
   }
 
   /** The service is looked up instead of injected, because `LeaderModule` is global only if `isGlobal` is set. */
@@ -166,9 +204,31 @@ export class JobsController implements OnModuleInit {
   }
 }
 
-async function summaryOf({ config, election, jobs }: HostedGroup): Promise<GroupSummary> {
+async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
+  await Promise.allSettled(groups.map(async ({ jobs }) => jobs.catchUp()));
+}
+
+async function summaryOf(group: HostedGroup, unconfirmed: readonly UnconfirmedGroup[]): Promise<GroupSummary> {
+  const {
+    config: { name },
+    election,
+    jobs,
+  } = group;
   const waitingRequests = (await jobs.waitingRequests()) ?? null;
-  return { name: config.name, leader: election.state().leader ?? null, unassigned: jobs.unassigned, waitingRequests };
+  const summary = { name, leader: election.state().leader ?? null, unassigned: jobs.unassigned, waitingRequests };
+  const own = unconfirmed.find((each) => each.name === name);
+  return own === undefined ? summary : { ...summary, unconfirmed: { ageMs: own.ageMs } };
+}
+
+/** Renders the package's own errors, and throws any other. */
+function errorView(error: unknown, { id }: Query, unconfirmed: ReadonlySet<string>): { status: number; view: Markup } {
+  if (!(error instanceof LeaderError)) throw error;
+  if (!(error instanceof UnknownJobError))
+    return { status: leaderErrorStatus(error), view: missingOf(publicMessage(error)) };
+  const kind = id === undefined ? 'job' : 'schedule';
+  return unconfirmed.size > 0
+    ? { status: 503, view: missingOf(`This instance cannot confirm whether this ${kind} exists.`) }
+    : { status: 404, view: missingOf(`There is no such ${kind}. It may have been removed.`) };
 }
 
 /** Copies a row of a status, so that its JSON includes the failure details, which are not enumerable. */
@@ -209,9 +269,9 @@ async function sendJson(
   send(reply, 'application/json', JSON.stringify(await responseTo(request, handler)));
 }
 
-function send(reply: MemberReply, type: string, body: string): void {
+function send(reply: MemberReply, type: string, body: string, status = 200): void {
   reply.header('content-type', `${type}; charset=utf-8`);
   reply.header('cache-control', 'no-store');
   reply.header('x-content-type-options', 'nosniff');
-  reply.status(200).send(body);
+  reply.status(status).send(body);
 }

@@ -188,9 +188,10 @@ describe.each([
 
   it.each([
     ['&hold=true', true],
-    ['', undefined],
+    ['', true],
+    ['&hold=false', undefined],
   ])(
-    'pauses a job, and marks it as held (waiting runs are kept) only if the query has hold=true (query %p, held: %p)',
+    'pauses a job, and marks it as held (waiting runs are kept) unless the query has hold=false (query %p, held: %p)',
     async (query, held) => {
       const response = await json(`POST /pause?${report}${query}`);
       const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
@@ -219,6 +220,8 @@ describe.each([
     ['GET /list?only=constructor', 400],
     ['GET /list?schedules=no', 400],
     [`POST /pause?${report}&hold=1`, 400],
+    [`POST /cancel?${report}&dueAt=soon`, 400],
+    [`POST /cancel?${report}&key=k`, 400],
     ['GET /history?name=__proto__', 404],
     ['GET ?name=none', 404],
     [`GET /run?${report}`, 404],

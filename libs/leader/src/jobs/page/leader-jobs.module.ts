@@ -46,22 +46,30 @@ export interface LeaderJobsModuleOptions {
  * Serves a web page for viewing and controlling the recorded jobs of all groups, and the same data as JSON. The page
  * works on every instance. The application must also import `LeaderModule`, in any module.
  *
- * The page has one row for each job, and one for each `@LeaderJob` handler, which expands to its schedules. Its
- * **Pause** button uses `hold: true`. The JSON routes call the methods of `LeaderJobs`:
+ * The page has one row for each job, and one for each `@LeaderJob` handler, which expands to its schedules. The JSON
+ * routes call the methods of `LeaderJobs`:
  *
  * - `GET /jobs/list` accepts the options of `list`, as in `?only=failing&limit=100`.
  * - `GET /jobs/history?name=nightly&limit=20` returns the history.
  * - `POST /jobs/run?name=nightly&key=ticket-4711` also accepts `dueAt`, and returns the result of `run`.
- * - `POST /jobs/cancel?name=nightly` returns `{ "cancelled": true }` or `{ "cancelled": false }`.
+ * - `POST /jobs/cancel?name=nightly` returns `{ "cancelled": true }` or `{ "cancelled": false }`. With the `dueAt`
+ *   of a run, and its `key` if it has one, it cancels only that run.
  * - `POST /jobs/remove?name=nightly` calls `remove`, or `unschedule` if an `id` is given.
- * - `POST /jobs/pause?name=nightly` returns `{ "paused": true }`, with `"held": true` if `hold=true` is given.
- * - `POST /jobs/resume?name=nightly` returns `{ "paused": false }`.
+ * - `POST /jobs/pause?name=nightly` returns `{ "paused": true }`, with `"held": true` unless `hold=false` is given.
+ * - `POST /jobs/resume?name=nightly` returns `{ "paused": false }`, or `{ "paused": true, "pausedBy": "handler" }` for
+ *   a schedule whose handler is still paused.
  *
  * Every route also accepts `group`, and all except `list` accept the `id` of a schedule. Times are in ISO 8601 format,
  * and errors are problem details (RFC 9457).
  *
  * `GET /jobs/groups` returns each group's `name`, its `leader`, the `unassigned` jobs that the leader lacks, and
  * `waitingRequests`. That is the number of stored requests that wait for a leader, or null if it is unknown.
+ *
+ * If the instance cannot confirm within a second that its state is up to date, it responds with its local copy, and
+ * says so. The group then has `"unconfirmed": { "ageMs": 5000 }`, and each row of `list` and `history` has
+ * `"unconfirmedGroups": [{ "name": "main", "ageMs": 5000 }]`. If there is no row, the response is a 503 with that
+ * field. `ageMs` is the time since the state was last known to be up to date. It is null if the state has not been up
+ * to date since the process started.
  *
  * Other sites cannot embed the page in a frame, and their POST requests are rejected with 403, even if the application
  * allows CORS.

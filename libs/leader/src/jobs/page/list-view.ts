@@ -1,7 +1,7 @@
 import { jobConditions } from '../job-conditions.js';
 import { type JobLists, isFound, isIn } from '../job-lists.js';
 import type { JobCondition, JobStatus } from '../job-views.js';
-import { numberOf, queryOf } from './formats.js';
+import { emptyOf, numberOf, queryOf } from './formats.js';
 import { type TableContext, conditionLabels, jobsTable } from './job-tables.js';
 import { type Markup, markup } from './markup.js';
 
@@ -24,7 +24,7 @@ export type Selection = Readonly<
   Partial<Record<'group' | 'show' | 'search' | 'page' | 'open' | 'openGroup' | 'only' | 'part', string>>
 >;
 
-interface Source extends Pick<TableContext, 'hasLeader'> {
+interface Source extends Pick<TableContext, 'hasLeader' | 'unconfirmed'> {
   /** The statuses of the jobs and `@LeaderJob` handlers. The handlers' individual schedules are not included. */
   readonly jobs: readonly JobStatus[];
   listsOf(group: string): JobLists;
@@ -32,10 +32,16 @@ interface Source extends Pick<TableContext, 'hasLeader'> {
 
 /** Renders one row for each job and `@LeaderJob` handler. At most one handler shows its schedules. */
 export function listView(source: Source, selection: Selection): Markup {
-  const { jobs, hasLeader } = source;
+  const { jobs, hasLeader, unconfirmed } = source;
   if (jobs.length === 0)
-    return markup`<p class="empty">No job is recorded yet. A <code>@LeaderCron</code> job appears once a leader is serving. A <code>@LeaderInterval</code> job needs <code>record: true</code>.</p>`;
-  const { group, show, search, page } = selection;
+    return emptyOf(
+      unconfirmed?.size
+        ? 'This instance cannot list the jobs at present.'
+        : markup`No job is recorded yet. A <code>@LeaderCron</code> job appears once a leader is serving. A <code>@LeaderInterval</code> of less than an hour needs <code>record: true</code>.`,
+    );
+  const { group, show, page } = selection;
+  // A pasted id often brings a space along.
+  const search = selection.search?.trim();
   const filter = filters.find(({ id }) => id === show) ?? filters[0];
   const found = searchIn(source, search ?? '');
   const matching = (takes: (job: JobStatus) => boolean): JobStatus[] =>
@@ -57,12 +63,17 @@ export function listView(source: Source, selection: Selection): Markup {
     `${queryOf({ ...here, open: job.name, openGroup: job.group, only, part })}#schedules`;
   const table = jobsTable(onPage, {
     hasLeader,
+    unconfirmed,
     namesGroups: new Set(jobs.map((job) => job.group)).size > 1,
     schedulesLink,
     expanded: open && {
       handler: open,
       collapseLink: queryOf({ ...here, open: '' }),
-      content: schedulesView(source, { handler: open, match: found.get(open) ?? open, schedulesLink }, selection),
+      content: schedulesView(
+        source,
+        { handler: open, match: found.get(open) ?? open, schedulesLink },
+        { ...selection, search },
+      ),
     },
   });
   return markup`
@@ -70,7 +81,7 @@ export function listView(source: Source, selection: Selection): Markup {
       <nav aria-label="Filter">${filterLinks}</nav>
       <form role="search"><input type="search" name="search" value="${search ?? ''}" aria-label="Find a job or schedule" placeholder="Find a job or schedule"></form>
     </div>
-    ${onPage.length === 0 ? markup`<p class="empty">No job matches.</p>` : table}
+    ${onPage.length === 0 ? emptyOf('No job matches.') : table}
     ${pager('Pages', { pageOffset, pages: Math.ceil(shown.length / jobsPerPage) }, (number) => queryOf({ ...here, page: number }))}`;
 }
 
@@ -106,6 +117,7 @@ interface Expansion {
 }
 
 function schedulesView(source: Source, { handler, match, schedulesLink }: Expansion, selection: Selection): Markup {
+  const { hasLeader, unconfirmed } = source;
   const { name, group } = handler;
   const only = jobConditions.find((condition) => condition === selection.only);
   const countOf = (condition?: JobCondition): number => match.schedules?.[condition ?? 'total'] ?? 0;
@@ -126,7 +138,7 @@ function schedulesView(source: Source, { handler, match, schedulesLink }: Expans
     });
   const pages = Math.ceil(countOf(only) / schedulesPerPage);
   return markup`<nav aria-label="Filter of schedules">${filterLinks}</nav>
-    ${page.length === 0 ? markup`<p class="empty">No schedule matches.</p>` : jobsTable(page, { hasLeader: source.hasLeader, handler })}
+    ${page.length === 0 ? emptyOf('No schedule matches.') : jobsTable(page, { hasLeader, unconfirmed, handler })}
     ${pager('Pages of schedules', { pageOffset, pages }, (number) => schedulesLink(handler, only, number))}`;
 }
 

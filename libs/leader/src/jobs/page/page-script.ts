@@ -1,6 +1,9 @@
 import { pointerScript } from './pointer-script.js';
 import { tokenName } from './same-origin.js';
 
+/** Marks an error response that is this page. The script shows it, unlike the error page of a proxy. */
+export const errorPageHeader = 'leader-jobs-error-page';
+
 /**
  * The script that runs in the browser. It sends the requests of the buttons and keeps the page up to date with what the
  * server renders.
@@ -10,7 +13,7 @@ const byId = (id) => document.getElementById(id);
 const here = location.origin + location.pathname;
 const times = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 const random = () => crypto.getRandomValues(new BigUint64Array(1))[0].toString(36);
-const results = { run: 'A run is recorded for ', pause: 'Paused ', resume: 'Resumed ', cancel: 'Cancelled the run of ', remove: 'Removed ' };
+const results = { run: 'A run is recorded for ', pause: 'Paused ', resume: 'Resumed ', cancel: 'Cancellation requested for the run of ', remove: 'Removed ' };
 // A key stays until its run is confirmed: pressing again after a lost response adds no second run.
 const keys = new Map();
 const pressed = new Set();
@@ -23,7 +26,7 @@ ${pointerScript}
 async function request(url, options) {
   const response = await fetch(url, { ...options, redirect: 'manual', signal: AbortSignal.timeout(15000) })
     .catch(() => Promise.reject(new Error('The application did not respond.')));
-  if (response.ok) return response;
+  if (response.ok || response.headers.has('${errorPageHeader}')) return response;
   if (response.type === 'opaqueredirect') throw new Error('Reload the page to sign in again.');
   const problem = await response.json().catch(() => ({}));
   throw new Error(problem.detail ?? 'The application responded with ' + response.status + ' ' + (problem.message ?? ''));
@@ -54,32 +57,56 @@ function showProblem(text) {
   showText('notice', text);
 }
 
+const nameLinkOf = (element) => element.closest('tr')?.querySelector('.name');
+
+// Returns a function that moves the focus on if its element has left the page: to the same control, the name of its row,
+// the nearest remaining row, or what has replaced the table.
+function holdFocus() {
+  const focused = document.activeElement;
+  const names = [...(focused.closest('table')?.querySelectorAll('.name') ?? [])].map(({ id }) => id);
+  const at = Math.max(0, names.indexOf(nameLinkOf(focused)?.id));
+  const ids = [focused.id, ...names.slice(at), ...names.slice(0, at).reverse()];
+  const lists = focused.closest('#schedules') ? ['#schedules', 'main'] : ['main'];
+  return () => {
+    if (focused.isConnected) return;
+    const others = lists.map((list) => document.querySelector(list + ' :is(.name, .empty)'));
+    [...ids.map(byId), ...others].find((element) => element && !element.disabled)?.focus({ preventScroll: true });
+  };
+}
+
 async function refresh() {
   const own = ++refreshes;
   try {
     const fresh = new DOMParser().parseFromString(await (await request(here + location.search)).text(), 'text/html');
     if (own !== refreshes) return;
     if (!fresh.getElementById('stale')) throw new Error('Reload the page to sign in again.');
-    const focused = document.activeElement;
+    const restoreFocus = holdFocus();
     localize(fresh);
     changeLayout(() => {
       patch(document.querySelector('main'), fresh.querySelector('main'));
       showText('stale', '');
     });
-    // A button's value is the id of its job's link.
-    if (!focused.isConnected) (byId(focused.id) ?? byId(focused.value))?.focus({ preventScroll: true });
+    restoreFocus();
     shownAt = new Date();
   } catch (error) {
     if (own === refreshes) showText('stale', 'This page was last updated at ' + times.format(shownAt) + '. ' + error.message);
   }
 }
 
-async function press({ id, name: action, value }) {
+function resultOf(action, title, { replayed, cancelled, pausedBy }) {
+  if (replayed) return 'The earlier click already recorded a run for ' + title + '.';
+  if (cancelled === false) return 'That run of ' + title + ' has already ended. Nothing was cancelled.';
+  if (pausedBy) return title + ' no longer has its own pause, but the pause of its handler still holds it. Resume the handler too.';
+  return results[action] + title + '.';
+}
+
+async function press(button) {
+  const { id, name: action, value } = button;
+  const linkId = nameLinkOf(button)?.id;
   const query = new URLSearchParams(value);
   const title = query.get('name') + (query.has('id') ? ' / ' + query.get('id') : '');
   if (action === 'remove' && !confirm('Remove ' + title + '? This cannot be undone.')) return;
   if (action === 'run') query.set('key', keys.set(id, keys.get(id) ?? 'page-' + random()).get(id));
-  if (action === 'pause') query.set('hold', 'true');
   if (!isSecureContext) document.cookie = '${tokenName}=' + token + '; SameSite=Strict; Max-Age=60';
   if (action === 'pause' || action === 'resume') ownToggle = { id, name: action };
   pressed.add(id);
@@ -87,12 +114,11 @@ async function press({ id, name: action, value }) {
   showText('notice', 'Sending the request to the leader …');
   try {
     const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
-    const { replayed, cancelled } = await (await request(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
+    const result = await (await request(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
     keys.delete(id);
     // Safari does not focus a button on a click.
-    if (action === 'cancel' && [byId(id), document.body].includes(document.activeElement)) byId(value)?.focus({ preventScroll: true });
-    const result = cancelled === false ? 'There was no run to cancel for ' : results[action];
-    showText('notice', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
+    if (action === 'cancel' && [byId(id), document.body].includes(document.activeElement)) byId(linkId)?.focus({ preventScroll: true });
+    showText('notice', resultOf(action, title, result));
   } catch (error) {
     lastClick = undefined;
     ownToggle = undefined;

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { countOf } from './formats.js';
+import { countOf, spanOf } from './formats.js';
 import { Markup, markup } from './markup.js';
 import { pageScript } from './page-script.js';
 import { pageStyle } from './page-style.js';
+import type { UnconfirmedGroup } from './unconfirmed-groups.js';
 
 export interface GroupSummary {
   readonly name: string;
@@ -10,6 +11,8 @@ export interface GroupSummary {
   readonly unassigned: readonly string[];
   /** The number of stored requests that no leader has applied, or null if the server did not respond. */
   readonly waitingRequests: number | null;
+  /** Set if this instance could not confirm that its state of the group, including `leader`, is up to date. */
+  readonly unconfirmed?: Pick<UnconfirmedGroup, 'ageMs'> | undefined;
 }
 
 interface Page {
@@ -38,11 +41,6 @@ export const contentSecurityPolicy = [
  * works under any path and in a bundled application.
  */
 export function pageOf({ job, groups, view }: Page): string {
-  const leaders = groups.map(({ name, leader, waitingRequests }) =>
-    leader === null
-      ? markup`<p class="problem">This instance knows of no leader of group ${name}. No job starts without a leader, and this page may be out of date.${describeWaiting(waitingRequests)}</p>`
-      : markup`<p class="quiet">Group ${name} is led by <b>${leader}</b>.${describeWaiting(waitingRequests)}</p>`,
-  );
   const warnings = groups.map(
     ({ name, unassigned }) =>
       unassigned.length > 0 &&
@@ -60,7 +58,7 @@ export function pageOf({ job, groups, view }: Page): string {
 <body>
   <main>
     <h1>${job === undefined ? 'Jobs' : markup`<a href="?">Jobs</a> / <bdi>${job}</bdi>`}</h1>
-    ${leaders}${warnings}
+    ${groups.map(describeGroup)}${warnings}
     ${view}
   </main>
   <footer class="quiet">
@@ -71,6 +69,20 @@ export function pageOf({ job, groups, view }: Page): string {
   <script type="module">${new Markup(pageScript)}</script>
 </body>
 </html>`.text;
+}
+
+function describeGroup({ name, leader, waitingRequests, unconfirmed }: GroupSummary): Markup {
+  const waiting = describeWaiting(waitingRequests);
+  const noLeader = `This instance knows of no leader of group ${name}. No job starts without a leader.`;
+  if (unconfirmed === undefined)
+    return leader === null
+      ? markup`<p class="problem">${noLeader}${waiting}</p>`
+      : markup`<p class="quiet">Group ${name} is led by <b>${leader}</b>.${waiting}</p>`;
+  const age =
+    unconfirmed.ageMs === null
+      ? 'It has not been up to date since it started, so jobs and runs may be missing from this page.'
+      : `This page shows the state of ${spanOf(unconfirmed.ageMs)} ago, which may be out of date.`;
+  return markup`<p class="problem"><b>This instance cannot confirm the state of group ${name}.</b> ${age}${leader === null && ` ${noLeader}`}${waiting}</p>`;
 }
 
 function describeWaiting(count: number | null): Markup | false {

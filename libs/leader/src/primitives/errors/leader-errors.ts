@@ -396,7 +396,7 @@ export class UnknownJobError extends LeaderError {
       needsHandler
         ? `The group has no handler ${name}. Nothing was changed. Declare it with @LeaderJob(${name}). If another application declares it, start that application first.`
         : id === undefined
-          ? `The leader has no recorded job ${name}. Nothing was changed. A job's default name is Class.method, and an interval job needs record: true.`
+          ? `The leader has no recorded job ${name}. Nothing was changed. A job's default name is Class.method, and an interval of less than an hour needs record: true.`
           : `The leader has no schedule ${JSON.stringify(id)} for the handler ${name}. Nothing was changed. Create it with LeaderJobs.schedule.`,
     );
   }
