@@ -58,7 +58,7 @@ describe('corrected data for a one-off run', () => {
   const nested = (leaf: number): unknown => JSON.parse(`${'['.repeat(2000)}${leaf}${']'.repeat(2000)}`);
 
   it.each<[string, unknown, unknown]>([
-    ['no data and null', undefined, null],
+    ['no data and an empty object', undefined, {}],
     ['a number and its text', 1, '1'],
     ['the order of an array', [1, 2], [2, 1]],
     ['an array and an object', [], {}],

@@ -40,11 +40,14 @@ function onceAtOf({ schedule }: JobState): number | undefined {
   return schedule?.kind === 'once' ? schedule.at : undefined;
 }
 
-/** Returns a 53-bit hash of JSON text that does not depend on the order of keys. It is stored, so it must not change. */
-function digestOf(json: string | undefined): number {
+/**
+ * Returns a 53-bit hash of JSON text that does not depend on the order of keys. It is stored, so it must not change.
+ * Missing data equals null, which is what `LeaderJobs.list` returns for it.
+ */
+function digestOf(json = 'null'): number {
   let [high, low] = [1, 2];
   // The data can be nested 2,000 levels deep, so this loop does not recurse.
-  const values: unknown[] = json === undefined ? [] : [parseJson(json)];
+  const values: unknown[] = [parseJson(json)];
   for (const value of values) {
     const keys = typeof value === 'object' && value !== null ? Object.keys(value).sort() : undefined;
     for (const key of keys ?? []) values.push((value as Record<string, unknown>)[key]);
