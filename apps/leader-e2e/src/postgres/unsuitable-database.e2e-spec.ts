@@ -109,6 +109,20 @@ class Work {
     expect(stream.mock.calls.length).toBeLessThan(20);
   });
 
+  it('logs that the database is available again only when it is no longer read-only', async () => {
+    const { work, logged } = await start(postgres(server.url, { callMs: 20_000, leaseMs: 3000 }));
+    await until('a job runs', () => work.runs > 0);
+
+    await setReadOnly('on');
+    // The reason changes after 10 s, by when the member has read its own last write.
+    await until('it logs a later reason', () => logged(/is unavailable/)[1]);
+    const whileReadOnly = logged(/available to this group again/);
+    await setReadOnly('off');
+
+    expect(whileReadOnly).toEqual([]);
+    await until('it logs the recovery', () => logged(/available to this group again/)[0]);
+  }, 60_000);
+
   it('shuts down although the database does not accept the outcome of its last run', async () => {
     const { work, jobs, logged } = await start();
     await jobs.schedule('mail', { id: 'one', at: new Date() });

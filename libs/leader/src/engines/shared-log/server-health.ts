@@ -37,7 +37,7 @@ export class ServerHealth {
     this.report(current);
   }
 
-  /** Records the last log position (`slot`) of a read. A new highest one proves that the database accepts writes. */
+  /** Records a log position (`slot`) that exists. A new highest one proves that the database accepts writes. */
   saw(slot: number, now: number): void {
     if (slot <= this.newestSlot) return;
     this.newestSlot = slot;

@@ -172,6 +172,8 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
     }
     const { clock, health } = this.ports;
     const kind = call.kind === 'append' ? 'write' : 'read';
+    // A later read may return this member's own earlier write, which does not show that the server accepts writes again.
+    if (call.kind === 'append') health.saw(call.slot - 1, clock.now());
     this.response(call).then(
       (response) => {
         if (this.stopped) return;
