@@ -80,7 +80,6 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     'mikro-orm',
     'pino',
     'observe',
-    'redaction',
     'transaction',
     'transaction-adapters',
   ];

@@ -22,7 +22,6 @@ const examples = {
   'mikro-orm': exampleIn('docs/leader/context.md', 'mikro-orm'),
   pino: exampleIn('docs/leader/context.md', 'pino'),
   observe: exampleIn('docs/leader/context.md', 'observe'),
-  redaction: `export ${exampleIn('docs/leader/deploy.md', 'redaction')}`,
 };
 
 describe("the manual's recipes for a context around jobs", () => {
@@ -106,7 +105,7 @@ describe("the manual's recipes for a context around jobs", () => {
     },
   );
 
-  it("add the job to the lines of nestjs-pino, including that of its failure, and redact the group's secret", async () => {
+  it("add the job to the lines of nestjs-pino, including that of its failure, and never the group's secret", async () => {
     const { seen } = await runFixture('pino');
 
     expect(seen).toEqual({
@@ -116,7 +115,7 @@ describe("the manual's recipes for a context around jobs", () => {
         { msg: expect.stringContaining('The supplier is down.'), job: 'report', attempt: 1, user: 'ada' },
         { msg: 'started', job: 'report', attempt: 2 },
       ],
-      secrets: ['[Redacted]'],
+      secrets: ['absent'],
     });
   });
 

@@ -1,5 +1,6 @@
 import { HttpException, Injectable } from '@nestjs/common';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
+import { withSecret } from '../../wire/signing/secret-header.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
@@ -55,7 +56,8 @@ export class CallVerification {
     if (verifiers.length === 0) return 'unjudged';
     const known = this.rejected.get(message);
     if (known !== undefined) return known;
-    const { method, headers } = call;
+    const { method } = call;
+    const headers = withSecret(call.headers, message);
     let rejection: HttpException | undefined;
     for (const verifier of verifiers)
       for (const path of this.pathsOf(call)) {

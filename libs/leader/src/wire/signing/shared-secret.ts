@@ -1,13 +1,13 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import type { CallAuthenticator } from './call-authenticator.js';
-
-const secretHeader = 'x-leader-secret';
+import { secretHeader, withSecret } from './secret-header.js';
 
 /**
  * Creates a {@link CallAuthenticator} that trusts every caller that knows the secret as a member or a directory of the
  * group, and rejects all other callers. The secret is sent with each call, in the header `x-leader-secret`, so it does
- * not protect against an attacker who can read the traffic. Use TLS or a private network.
+ * not protect against an attacker who can read the traffic. Use TLS or a private network. `LeaderModule` removes that
+ * header from every request before the application's middleware and handlers see it.
  *
  * To rotate the secret, pass the old or the new secret as `second` in the second argument. It is accepted from other
  * processes, but never sent.
@@ -35,7 +35,7 @@ export function sharedSecret(
     verifiesBody: false,
     sign: () => ({ [secretHeader]: secret }),
     verify: ({ headers }) => {
-      const given = digestOf(String(headers[secretHeader]));
+      const given = digestOf(String(withSecret(headers)[secretHeader]));
       if (!expected.some((digest) => timingSafeEqual(given, digest)))
         throw new Error(`${secretHeader} is missing or does not match`);
     },

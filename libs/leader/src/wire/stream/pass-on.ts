@@ -1,6 +1,7 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
+import { secretHeader, withSecret } from '../signing/secret-header.js';
 
 const upgradeHeaders = new Set(['upgrade', 'http2-settings']);
 
@@ -19,6 +20,8 @@ export function passOnAsRequest(server: Server, request: IncomingMessage, socket
     if (name.toLowerCase() === 'connection') lines.push(`${name}: ${withoutUpgrade(value)}`);
     else if (!upgradeHeaders.has(name.toLowerCase())) lines.push(`${name}: ${value}`);
   }
+  const secret = withSecret({}, request)[secretHeader];
+  if (secret !== undefined) lines.push(`${secretHeader}: ${String(secret)}`);
   socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), early]));
   handOverConnection(server, socket);
 }
