@@ -1,8 +1,8 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 
 /**
- * The async context in which the application started. Scheduled attempts begin in it, so that none inherits the user or
- * the transaction of the request that woke the scheduler, started a cron job or loaded a module.
+ * The async context in which the application started. Scheduled attempts, hooks and the group's log lines begin in it,
+ * so that none inherits the user or the transaction of a request that happened to trigger it.
  */
 export class StartupContext {
   private enter = AsyncLocalStorage.snapshot();

@@ -1,4 +1,5 @@
 import type { Clock } from '../../primitives/clock.js';
+import type { InContext } from '../../primitives/in-context.js';
 import { outsideTrace } from '../../primitives/tracing.js';
 import type { Fence } from './election.js';
 import { HookTimer } from './hook-timer.js';
@@ -43,6 +44,7 @@ export class Leadership {
     private readonly hookTimeoutMs: number,
     private readonly clock: Clock,
     private readonly listener: LeadershipListener,
+    private readonly inContext: InContext = outsideTrace,
   ) {}
 
   /** True when every `@OnElected` method has finished, and this replica still leads in the term for which they ran. */
@@ -59,14 +61,14 @@ export class Leadership {
   setDesiredTerm(term: number | undefined): void {
     if (this.desiredTerm === term) return;
     this.desiredTerm = term;
-    if (this.term !== undefined && this.term !== term) this.abort?.abort();
+    if (this.term !== undefined && this.term !== term) this.abortTerm();
     this.reconcile();
   }
 
   /** Stops acting as leader until `readmit` is called. Resolves when the `elected` and `deposed` hooks are done. */
   async release(): Promise<void> {
     this.released = true;
-    this.abort?.abort();
+    this.abortTerm();
     this.listener.changed();
     this.reconcile();
     await this.work;
@@ -91,9 +93,13 @@ export class Leadership {
     return this.released ? undefined : this.desiredTerm;
   }
 
+  private abortTerm(): void {
+    this.inContext(() => this.abort?.abort());
+  }
+
   private reconcile(): void {
     if (this.work !== undefined || this.term === this.target) return;
-    this.work = outsideTrace(() => this.approach()).finally(() => {
+    this.work = this.inContext(() => this.approach()).finally(() => {
       this.work = undefined;
       this.reconcile();
     });
@@ -147,7 +153,7 @@ export class Leadership {
         expired: () => resolve({ error: this.timeoutOf(hook) }),
       });
       if (hook === 'elected') this.electedTimer = timer;
-      (hook === 'elected' && this.hooks.makesUntimedCalls === true ? timer.run(call) : call())
+      this.inContext(() => (hook === 'elected' && this.hooks.makesUntimedCalls === true ? timer.run(call) : call()))
         .then(
           () => resolve(undefined),
           (error: unknown) => resolve({ error }),

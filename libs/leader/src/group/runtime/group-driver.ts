@@ -1,3 +1,4 @@
+import type { InContext } from '../../primitives/in-context.js';
 import type { Entry, Input, PersistBatch, RaftStatus, Snapshot, TraceEvent } from '@quorumkit/raft';
 import type { AcceptedProposal, HandOver, PeerProgress, ReadAnswer, RejectedProposal } from '@quorumkit/raft/internal';
 
@@ -70,6 +71,8 @@ export interface SharedSnapshots {
  * the output, and never while it is processing an input.
  */
 export interface DriverListener {
+  /** Enters the async context of the driver's loop. By default, the loop only leaves its caller's trace. */
+  readonly inContext?: InContext | undefined;
   accepted(proposals: readonly AcceptedProposal[]): void;
   rejected(proposals: readonly RejectedProposal[]): void;
   reads(results: readonly ReadAnswer[]): void;

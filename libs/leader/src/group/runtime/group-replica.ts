@@ -97,13 +97,20 @@ export class GroupReplica {
       },
       failed: (error) => this.fail(error),
     });
-    this.leadership = new Leadership(config.name, user.hooks, config.limits.hookTimeoutMs, clock, {
-      changed: () => this.changes.announce(),
-      failed: (hook, error) => {
-        user.observer.problem?.(`the ${hook} hooks of group ${config.name} failed`, error);
-        if (hook === 'elected') this.stepDown('it could not begin to serve');
+    this.leadership = new Leadership(
+      config.name,
+      user.hooks,
+      config.limits.hookTimeoutMs,
+      clock,
+      {
+        changed: () => this.changes.announce(),
+        failed: (hook, error) => {
+          user.observer.problem?.(`the ${hook} hooks of group ${config.name} failed`, error);
+          if (hook === 'elected') this.stepDown('it could not begin to serve');
+        },
       },
-    });
+      user.inContext,
+    );
     this.candidacy = new Candidacy(this.leadership, () => this.state.appliedIndex);
     this.leadershipTransfer = new LeadershipTransfer(this);
     this.unfitStepDown = new UnfitStepDown(this, this.leadershipTransfer.fitness);
@@ -379,8 +386,9 @@ export class GroupReplica {
   }
 
   private listener(): DriverListener {
-    const { observer } = this.user;
+    const { observer, inContext } = this.user;
     return {
+      inContext,
       accepted: (proposals) => this.callers.accepted(proposals),
       rejected: (proposals) => this.callers.rejected(proposals),
       reads: (results) => this.callers.readsResolved(results),

@@ -7,6 +7,7 @@ import type { GroupMember } from '../../primitives/member.js';
 import type { PlacementPorts } from '../placement/placement-monitor.js';
 import type { StateMachine } from '../replicated-log/state-machine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
+import type { InContext } from '../../primitives/in-context.js';
 import type { Clock } from '../../primitives/clock.js';
 import type { QueryPeerHistory } from './first-start.js';
 import type { GroupEngine } from './group-engine.js';
@@ -47,6 +48,8 @@ export interface RaftPorts {
 export interface ReplicaUser {
   readonly stateMachine: StateMachine;
   readonly hooks: LeadershipHooks;
+  /** Enters the async context of the hooks and of the replica's own work. By default, they only leave the trace. */
+  readonly inContext?: InContext;
   /** The application's `@FitToLead` methods. By default, there are none. */
   readonly fitness?: readonly FitnessCheck[];
   /** The reason why this replica initially cannot serve as leader. By default, it can. */

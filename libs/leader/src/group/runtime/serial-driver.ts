@@ -22,7 +22,7 @@ export abstract class SerialDriver<Input> {
   submit(input: Input): void {
     if (this.stopped) return;
     this.inputs.push(input);
-    if (!this.running) outsideTrace(() => this.runLoop());
+    if (!this.running) (this.listener.inContext ?? outsideTrace)(() => this.runLoop());
   }
 
   /** Re-arms the timer, because the listener's `nextDeadline` may have become earlier. */

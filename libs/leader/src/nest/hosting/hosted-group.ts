@@ -18,6 +18,7 @@ import { notBegun } from '../../group/runtime/obstacle.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
+import { outsideTrace } from '../../primitives/tracing.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
@@ -216,7 +217,8 @@ export class HostedGroup {
     this.parsed = group.config;
     this.http = group.http;
     this.peerIdentities = group.peerIdentities;
-    group.replica.changes.on(() => this.election.announce());
+    const { inContext = outsideTrace } = user;
+    group.replica.changes.on(() => inContext(() => this.election.announce()));
     await group.start().catch((error: unknown) => {
       const problem = clusterWorkerProblem(error);
       if (problem !== undefined) user.observer.problem?.(problem, error);
