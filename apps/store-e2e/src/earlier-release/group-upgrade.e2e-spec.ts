@@ -47,6 +47,38 @@ for (const [place, isInstalled, startServer] of engines) {
         await until('the call is logged', async () => first.leaks.length > 0);
         expect(first.leaks).toEqual([expect.stringContaining('/leader/new-route')]);
       }, 400_000);
+
+      // Members on etcd call each other as they do on PostgreSQL.
+      if (startServer === startEtcd) return;
+
+      it('is upgraded member by member without a secret, and a later LEADER_SECRET closes its routes', async () => {
+        server = await startServer?.();
+        group = await UpgradedGroup.start(previousRelease, server?.url, { AUTH: 'unset', LEADER_SECRET: '' });
+        await group.progress();
+        const { members } = group;
+        const statusOf = async ({ transport }: Member, headers = {}): Promise<number> =>
+          (await transport.request({ method: 'GET', path: '/leader/log', headers, deadlineMs: 30_000 })).status;
+
+        for (const member of members) {
+          member.env['AUTH'] = 'optional';
+          await group.replace(member, 'tested');
+        }
+        for (const member of members) {
+          member.env['LEADER_SECRET'] = groupSecret;
+          await member.end('SIGTERM');
+          member.start();
+          await until(`${member.name} listens`, async () => (await member.ledger()) !== undefined);
+        }
+        await group.progress();
+        const { acknowledged, ledgers } = await group.end();
+
+        expect(ledgers[0]).toMatchObject({ faults: [], last: acknowledged });
+        expect(ledgers).toEqual([ledgers[0], ledgers[0], ledgers[0]]);
+        for (const member of members) {
+          const statuses = [await statusOf(member), await statusOf(member, { 'x-leader-secret': groupSecret })];
+          expect([statuses, member.leaks]).toEqual([[401, 200], []]);
+        }
+      }, 400_000);
     },
   );
 }

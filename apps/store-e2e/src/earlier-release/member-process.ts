@@ -6,6 +6,7 @@ import {
   type CommittedEntry,
   ForwardToLeader,
   type GroupOptions,
+  type GroupSettings,
   InjectReplicatedLog,
   LeaderHealthIndicator,
   LeaderInterval,
@@ -97,12 +98,12 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
   const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = env;
   const members = MEMBERS.split(',').map((url, place) => ({ id: `member-${place + 1}`, url, priority: place + 1 }));
   const onServer = ENGINE !== '';
-  const options: GroupOptions = {
+  const options: GroupSettings = {
     name: 'main',
     nodeId: NODE_ID,
     members: onServer ? members.filter(({ id }) => id === NODE_ID) : members,
     dataDir: DATA_DIR,
-    auth: sharedSecret(groupSecret),
+    ...authOf(env),
     // Snapshots are frequent and logs are short, so a restarted member has to catch up from a snapshot.
     engine: onServer ? engineAt(ENGINE) : raft({ trailingEntries: 50 }),
     limits: { snapshotEveryEntries: 200 },
@@ -120,6 +121,13 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
   app.use(logRequest);
   app.enableShutdownHooks();
   await app.listen(Number(new URL(LEADER_URL).port), '127.0.0.1');
+}
+
+function authOf({ AUTH }: NodeJS.ProcessEnv): Pick<GroupSettings, 'auth'> {
+  if (AUTH === 'unset') return {};
+  // This is the upgrade step for a group without a secret.
+  if (AUTH === 'optional') return { auth: process.env['LEADER_SECRET'] ? undefined : 'none' };
+  return { auth: sharedSecret(groupSecret) };
 }
 
 function engineAt(server: string): GroupOptions['engine'] {

@@ -32,7 +32,8 @@ export class Member {
     readonly name: string,
     readonly url: string,
     readonly dataDir: string,
-    private readonly env: Readonly<Record<string, string>>,
+    /** The variables of the member's next start. */
+    readonly env: Record<string, string>,
     private readonly programOf: (name: string) => string,
   ) {
     this.transport = new UndiciTransport({ baseUrl: url, receiver: name, connections: 16 });
@@ -108,15 +109,17 @@ export class UpgradedGroup {
   }
 
   /** @param engine - The URL of the server that stores the log. By default, the members use embedded Raft. */
-  static async start(release: number, engine = ''): Promise<UpgradedGroup> {
+  static async start(release: number, engine = '', variables: Record<string, string> = {}): Promise<UpgradedGroup> {
     const { orders: ports } = portBlock(await findFreeBasePort(), {});
     const urls = ports.map((port) => `http://127.0.0.1:${port}`);
     const names = ports.map((_, place) => `member-${place + 1}`);
     const folder = await mkdtemp(join(tmpdir(), 'upgraded-group-'));
     const earlier = await EarlierRelease.install(release, names);
-    const env = { MEMBERS: urls.join(), ENGINE: engine };
+    const env = { MEMBERS: urls.join(), ENGINE: engine, ...variables };
     const program = await earlier.build(ledgerProgram);
-    const members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env, program));
+    const members = names.map(
+      (name, place) => new Member(name, urls[place] ?? '', join(folder, name), { ...env }, program),
+    );
     return new UpgradedGroup(folder, earlier, members);
   }
 

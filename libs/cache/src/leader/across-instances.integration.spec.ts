@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { Injectable, type DynamicModule, type Provider } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { LeaderModule, OnDeposed } from '@quorumkit/leader';
+import { LeaderModule, OnDeposed, sharedSecret } from '@quorumkit/leader';
 import { freePort, LeaderTestingModule } from '@quorumkit/leader/testing';
 import { Registry } from 'prom-client';
 
@@ -35,6 +35,22 @@ describe('acrossInstances, which keeps the caches of several instances coherent 
     expect(because).toContain('serve: false');
     expect(text).toContain('cache_instance_state{cache="cache",state="tells_only"} 1');
     expect(text).toContain('cache_changes_total{cache="cache",outcome="acknowledged"} 1');
+  });
+
+  it('caches and invalidates in a sole member without a secret, whose routes are closed', async () => {
+    const dataDir = await mkdtemp(join(tmpdir(), 'sole-'));
+    const members = [{ id: 'a', url: `http://127.0.0.1:${await freePort()}` }];
+    const { app } = await start([LeaderModule.forRoot({ members, dataDir, metrics: false })]);
+    const cache = app.get(CoherentCache);
+    const read = (price: number) => cache.wrap('toys/tux', () => Promise.resolve(price));
+
+    while ((await read(10)) !== (await read(11))) await sleep(20);
+    await cache.mutate('toys/tux', () => undefined);
+    const price = await read(12);
+    await app.close();
+    await rm(dataDir, { recursive: true });
+
+    expect(price).toBe(12);
   });
 
   it('lets a write in flight commit during a shutdown, before the leader steps down and its @OnDeposed hook runs', async () => {
@@ -70,7 +86,7 @@ describe('acrossInstances, which keeps the caches of several instances coherent 
           members,
           nodeId: `m${port}`,
           dataDir: join(folder, `${port}`),
-          secret: 'known-to-three-instances',
+          auth: sharedSecret('known-to-three-instances'),
         };
         const instances = acrossInstances({ waitMs: 600_000 });
         const imports = [

@@ -213,7 +213,7 @@ export const databaseExamples: Readonly<Record<string, Script>> = {
 
   acrossInstances: async (session, url) => {
     const { client, read } = await openDatabase(session, url);
-    const imports = [LeaderModule.forRoot({ engine: postgres(url) })];
+    const imports = [LeaderModule.forRoot({ engine: postgres(url), auth: 'none' })];
     const { cache } = await openShop(session, { module: { instances: acrossInstances() }, imports, read });
     await browseAround(session, () => cache.mutate('toys/tux', () => client.query(raisePrices)));
     await browseAround(session, () => client.query(raisePrices).then(() => cache.invalidate('toys/tux')));

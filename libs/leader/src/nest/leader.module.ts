@@ -64,11 +64,10 @@ import { electionToken, membershipToken, replicatedLogToken } from './tokens.js'
  * - `LEADER_OBSERVER` (`observer`): `true` if this process is a script and not a member.
  *
  * The module adds the following routes to the application's own port. They can read the log, and change the state, the
- * jobs, the leader and the membership. Unless `LEADER_SECRET` or `auth` is set, a group that needs no calls between
- * processes (see the `auth` option) serves only its status and fitness, and any other group serves all routes without
- * authentication. For such a group in a public application, set the secret, and also block `/leader` and `/raft` at the
- * public proxy. Alternatively, put this module and the routes with `@ForwardToLeader` into a separate internal
- * application.
+ * jobs, the leader and the membership. Unless `LEADER_SECRET` or `auth` is set, a group whose members call each other
+ * (see the `auth` option) does not start, and any other group serves only its status and fitness. In a public
+ * application, also block `/leader` and `/raft` at the public proxy.
+ * Alternatively, put this module and the routes with `@ForwardToLeader` into a separate internal application.
  *
  * - `GET /leader/status`, `/leader/fitness`, `/leader/members`, `/leader/log` and `/leader/snapshot-part`
  * - `POST /leader/nominations`, `/leader/hints`, `/leader/measurements`, `/leader/transfers` and `/leader/members`

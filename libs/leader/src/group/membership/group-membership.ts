@@ -20,6 +20,10 @@ export class GroupMembership extends Membership {
 
   addLearner({ id, url, priority }: Omit<GroupMember, 'kind'>, options?: ChangeOptions): Promise<void> {
     const problems = membersProblems([{ id, url, priority }]).map((problem) => problem.replace('members[0].', ''));
+    if (this.replica()?.config.isClosed === true)
+      problems.push(
+        'members call each other, so restart this one with LEADER_SECRET, and give the new one the same secret',
+      );
     if (problems.length > 0) return Promise.reject(new MembershipRefusedError('impossible', problems.join('; ')));
     const context = url.replace(/\/$/, '');
     return this.change({ kind: 'addLearner', member: id as ReplicaId, priority, context }, options);

@@ -22,7 +22,7 @@ describe('completeGroup, which fills in the omitted options of a leader election
         { id: 'b', url: 'http://10.0.0.2:3000/api', priority: 1 },
       ],
       dataDir: '/var/lib/leader',
-      isOpenByDefault: false,
+      isClosed: false,
     });
   });
 
@@ -36,7 +36,7 @@ describe('completeGroup, which fills in the omitted options of a leader election
       members: settings.members,
       dataDir: 'data/leader-x',
       auth: 'none',
-      isOpenByDefault: true,
+      isClosed: true,
     });
   });
 

@@ -45,13 +45,15 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
    * How calls between members are authenticated. Defaults to `sharedSecret(LEADER_SECRET, { second:
    * LEADER_SECOND_SECRET })`.
    *
-   * A group on PostgreSQL or etcd needs calls only for a state machine, for routes with `@LeaderOnly` or
-   * `@ForwardToLeader`, and for the cache's `acrossInstances()`. If it has none of these and no secret, it serves only
-   * its status and fitness, and rejects other calls with 403. Any other group without a secret serves all calls, and
-   * logs a warning.
+   * A group whose members call each other does not start without this option or `LEADER_SECRET`. That is a group on
+   * embedded Raft with several members. On PostgreSQL or etcd, it is one with a state machine, routes with
+   * `@LeaderOnly` or `@ForwardToLeader`, or the cache's `acrossInstances()`.
    *
-   * With an explicit `'none'`, every group serves all calls without a warning. Set it only if nothing but the members
-   * can reach the routes.
+   * Any other group starts without both. It then serves only its status and fitness, and rejects other calls with 403.
+   * With embedded Raft, it can therefore have neither a second member nor an observer.
+   *
+   * With `'none'`, a group serves all calls from any client, and ignores `LEADER_SECRET`. Set it only if nothing but the
+   * members can reach the routes.
    *
    * A call that the package has verified bypasses the application's global guards, interceptors, pipes, filters, rate
    * limits, CSRF protection and body parsers. With `'none'`, or with an authenticator that has no `verify`, all of
@@ -61,7 +63,7 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
    * Calls between members use direct connections. They ignore `HTTP_PROXY`, `NODE_USE_ENV_PROXY`, and the global agents
    * and dispatcher of Node.js, including their TLS settings.
    */
-  readonly auth?: CallAuthenticator | 'none';
+  readonly auth?: CallAuthenticator | 'none' | undefined;
   /**
    * If true, this process is an observer, such as a migration script or a REPL, whether or not the application is
    * running. An observer is not a member: it can read and propose, but it never leads.
@@ -82,7 +84,7 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
 
 export interface CompletedGroup extends GroupOptions {
   /** True if `auth` is `'none'` only because neither `auth` nor `LEADER_SECRET` is set. */
-  readonly isOpenByDefault: boolean;
+  readonly isClosed: boolean;
   readonly observer: boolean;
 }
 
@@ -112,7 +114,7 @@ export function completeGroup(
       ...(observer && { lead: false }),
       limits: { snapshotEveryEntries: memoryEntriesMax, ...settings.limits },
       pauseJobs,
-      isOpenByDefault: false,
+      isClosed: false,
       observer: false,
     };
   const listed = settings.members ?? given('LEADER_MEMBERS') ?? soleMemberOf(settings, given, machine);
@@ -140,7 +142,7 @@ export function completeGroup(
       (secret === undefined ? 'none' : sharedSecret(secret, { second: given('LEADER_SECOND_SECRET') })),
     replaceSecret: settings.replaceSecret ?? isTrue('LEADER_REPLACE_SECRET', given('LEADER_REPLACE_SECRET')),
     pauseJobs,
-    isOpenByDefault: settings.auth === undefined && secret === undefined,
+    isClosed: settings.auth === undefined && secret === undefined,
     observer,
   };
 }

@@ -15,6 +15,8 @@ export interface GroupConfig {
   readonly members: readonly MemberOptions[];
   readonly dataDir: string;
   readonly auth: CallAuthenticator | 'none';
+  /** @internal Whether the group serves only its status and fitness, because it has neither a secret nor `auth`. */
+  readonly isClosed: boolean;
   readonly onDamage: 'refetch' | 'refuse';
   readonly firstStart: 'ask' | 'assumeNew';
   /** Whether this process is to be added to a running group. */
@@ -182,7 +184,7 @@ function raftOptionsOf(options: GroupOptions, seed: number, problems: string[]):
  * @param seed - The seed of the random election timeouts, unless the engine's tuning sets one.
  * @throws InvalidOptionsError that lists all problems.
  */
-export function parseGroupOptions(options: GroupOptions, seed: number): GroupConfig {
+export function parseGroupOptions(options: GroupOptions & { readonly isClosed?: boolean }, seed: number): GroupConfig {
   const limits = Object.freeze({ ...defaultLimits, ...options.limits });
   const problems = [
     ...(/^[A-Za-z0-9_-]{1,64}$/.test(options.name)
@@ -217,6 +219,7 @@ export function parseGroupOptions(options: GroupOptions, seed: number): GroupCon
     members,
     dataDir: options.dataDir,
     auth: options.auth,
+    isClosed: options.isClosed === true,
     onDamage:
       options.members.length === 1 && options.joining === undefined ? 'refuse' : (options.onDamage ?? 'refetch'),
     firstStart: options.firstStart ?? 'ask',

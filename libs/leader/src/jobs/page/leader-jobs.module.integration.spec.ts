@@ -111,19 +111,16 @@ describe('the jobs page in an application without a group secret', () => {
     expect((await fetch(`${origin}/jobs/list`)).status).toBe(200);
   });
 
-  it.each([
-    [{ guards: [{ canActivate: () => false }] }, 409, 0],
-    [{ public: true }, 200, 1],
-  ])(
-    'lets an anonymous request run a job only if the page is configured with public: true (options %p, status %i)',
-    async (page, status, runs) => {
+  it.each([{ guards: [{ canActivate: () => false }] }, { public: true }])(
+    'lets no anonymous request run a job through the route of the members (options %p)',
+    async (page) => {
       const response = await fetch(`${await serve(page)}/leader/job-requests`, {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ group: 'main', timeoutMs: 30_000, kind: 'run', job: 'report', key: 'k' }),
       });
 
-      expect([response.status, (await app.get(LeaderJobs).history('report')).length]).toEqual([status, runs]);
+      expect([response.status, (await app.get(LeaderJobs).history('report')).length]).toEqual([403, 0]);
       await expect(app.get(LeaderJobs).run('report')).resolves.toMatchObject({ replayed: false });
     },
   );

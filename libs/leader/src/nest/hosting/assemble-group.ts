@@ -35,6 +35,7 @@ import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
 import type { MemberQueries } from './member-queries.js';
 import { mainPackageName } from './package-name.js';
+import { missingSecretError } from './missing-secret.js';
 import { placementPorts } from './placement-ports.js';
 
 /** The objects that a group has in every mode, and that exist before it is assembled. */
@@ -114,6 +115,7 @@ export async function assembleGroup(
   const mayBeScript = declared.isStandalone && config.ports.logStore === undefined;
   const colocated = mayBeScript ? await colocatedMember(config, parts.calls) : undefined;
   if (colocated === undefined && declared.options.observer !== true) return onRaft(declared, parts, user);
+  if (config.isClosed) throw missingSecretError(config.name, 'this process is an observer, which calls the members');
   const basePath = (colocated && splitMemberUrl(colocated).path) || declared.basePath;
   return asObserver(configOf({ ...declared, basePath }), parts, user);
 }
@@ -307,6 +309,11 @@ async function onRaft(declared: GroupDeclaration, parts: GroupParts, user: Repli
     start: async () => {
       if (http !== undefined) await parts.queries.rejectSecondProcess(self, bootId);
       await replica.start();
+      // After a membership change, only the log knows all members.
+      if (config.isClosed && replica.members.length > 1) {
+        await replica.stop();
+        throw missingSecretError(name, 'its log lists several members, which call each other');
+      }
       storeIdentity();
     },
   };

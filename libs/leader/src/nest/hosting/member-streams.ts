@@ -36,7 +36,7 @@ export class MemberStreams {
    */
   openAt(server: unknown): void {
     this.servers.add(server);
-    const added = this.added.filter(({ group }) => !group.config.isSingleProcess);
+    const added = this.added.filter(({ group: { config } }) => !config.isSingleProcess && !config.isClosed);
     const services = [...this.groups().flatMap((group) => this.serviceOf(group) ?? []), ...added];
     // Without any `StreamService` to serve, the server keeps Node's default handling of upgrade requests.
     if (services.length === 0 || !(server instanceof Server || server instanceof TlsServer)) return;
@@ -68,9 +68,9 @@ export class MemberStreams {
   }
 
   private serviceOf(group: HostedGroup): { readonly path: string; readonly service: StreamService } | undefined {
-    const { name, nodeId, auth } = group.config;
+    const { name, nodeId, auth, isClosed } = group.config;
     const secret = peerStreamSecret(auth, name);
-    if (secret === undefined || !group.traits.hasPeerStreams) return undefined;
+    if (secret === undefined || isClosed || !group.traits.hasPeerStreams) return undefined;
     const service = peerStreamService({
       group: name,
       self: nodeId,

@@ -1,15 +1,19 @@
+import { get } from 'node:http';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { Controller, Get, Module } from '@nestjs/common';
 import { PATH_METADATA } from '@nestjs/common/constants.js';
 import { LazyModuleLoader, MetadataScanner, NestFactory } from '@nestjs/core';
+import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import {
+  type ApplicationParts,
   Reminders,
   type ServerApplication,
   createApplication,
   startApplication,
 } from '../../../test/http/server-application.js';
+import { freeUrl } from '../../../test/loopback.js';
 import { until } from '../../../test/until.js';
 import { etcd } from '../../engines/etcd/index.js';
 import { postgres } from '../../engines/postgres/index.js';
@@ -20,10 +24,13 @@ import {
   startEtcd,
   startPostgres,
 } from '../../engines/testing/server-process.js';
+import { IdentityFile } from '../../group/identity/identity-file.js';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
 import { LeaderJobsModule } from '../../jobs/page/leader-jobs.module.js';
+import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import { freePort } from '../../testing/free-port.js';
+import { callerHeader, newNonce, nonceHeader, streamProtocol } from '../../wire/stream/handshake.js';
 import { LeaderOnly } from '../decorators/leader-only.guard.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
@@ -54,6 +61,12 @@ class ForwardedController {
   work(): void {}
 }
 
+@Controller('work')
+@LeaderOnly()
+class GuardedController {}
+
+const service = { purpose: 'tests', host: 'a', secret: Buffer.alloc(32), serve: () => undefined };
+
 class Admit {
   canActivate(): boolean {
     return true;
@@ -82,13 +95,22 @@ function call(url: string, route: string, body?: object): Promise<Response> {
   return fetch(`${url}/leader/${route}`, body && post);
 }
 
+function opensStream(url: string): Promise<boolean> {
+  const headers = { connection: 'upgrade', upgrade: streamProtocol, [callerHeader]: 'b', [nonceHeader]: newNonce() };
+  return new Promise((resolve, reject) =>
+    get(url, { headers, agent: false }, (response) => (response.resume(), resolve(false)))
+      .on('upgrade', (_, socket) => (socket.destroy(), resolve(true)))
+      .on('error', reject),
+  );
+}
+
 async function expectClosed(url: string): Promise<void> {
   for (const [route, body] of calls) {
     const response = await call(url, route, body);
     expect([route, response.status, await response.text()]).toEqual([route, 403, expect.stringMatching(/SECRET/)]);
   }
   const message = { method: 'POST', headers: { 'content-type': 'application/octet-stream' }, body: 'message' };
-  expect((await fetch(`${url}/raft/${group.name}/messages`, message)).ok).toBe(false);
+  expect([403, 404, 415]).toContain((await fetch(`${url}/raft/${group.name}/messages`, message)).status);
   expect((await call(url, 'status')).status).toBe(200);
 }
 
@@ -170,11 +192,7 @@ it('the calls of this file cover every route but status and fitness', () => {
   });
 
   it('stays closed alongside an open group, also for a call that names both', async () => {
-    @Controller('work')
-    @LeaderOnly('open')
-    class GuardedController {}
-    const groups = [group, { ...group, name: 'open' }];
-    const application = await createApplication(groups, { controllers: [GuardedController] });
+    const application = await createApplication([group, { ...group, name: 'open', auth: 'none' }]);
     const { url } = await elected(await application.listen(), 'open');
 
     await expectClosed(url);
@@ -210,43 +228,118 @@ it('the calls of this file cover every route but status and fitness', () => {
     expect([(await call(url, 'log')).status, warnings]).toEqual([200, []]);
   });
 
-  const [log, jobs] = ["read the log, including the jobs' data", 'run, schedule, pause, cancel and remove jobs'];
-  const [outcomes, leader] = ['report false outcomes of jobs', 'change the leader'];
-  const warningOf = (actions: readonly string[]): unknown =>
-    expect.stringContaining(`can: ${actions.join('; ')}. Set LEADER_SECRET`);
+  const withCalls: [string, ApplicationParts, string][] = [
+    ['a state machine', { providers: [State] }, 'its state machine'],
+    ['a forwarded route', { controllers: [ForwardedController] }, '@ForwardToLeader'],
+    ['a leader-only route', { controllers: [GuardedController] }, '@LeaderOnly'],
+  ];
 
-  it.each([
-    ['a state machine', { providers: [State] }, [log, 'propose commands', jobs, outcomes, leader]],
-    ['a forwarded route', { controllers: [ForwardedController] }, [log, jobs, outcomes, leader]],
-    [
-      'a forwarded route and a guarded jobs page',
-      { controllers: [ForwardedController], imports: [LeaderJobsModule.forRoot({ guards: [Admit] })] },
-      [log, outcomes, leader],
-    ],
-  ])('serves calls if it has %s, and warns of what they can do', async (_, parts, actions) => {
-    const { url, warnings } = await elected(await startApplication(group, parts));
+  it.each(withCalls)('does not start if it has %s, and names the secret', async (_, parts, feature) => {
+    const application = await createApplication([group], parts);
 
-    expect([(await call(url, 'log')).status, warnings]).toEqual([200, [warningOf(actions)]]);
+    await expect(application.listen()).rejects.toThrow(new RegExp(`${feature}.*LEADER_SECRET`));
+    expect(application.group.replica).toBeUndefined();
   });
 
-  it('serves calls if another package has added a service, and warns of it', async () => {
+  it('does not start if another package has added a service', async () => {
     const application = await createApplication([group]);
-    const service = { purpose: 'tests', host: 'a', secret: Buffer.alloc(32), serve: () => undefined };
     application.app.get(LeaderGroups).memberStreams.add(application.group, '/service', service);
 
-    const { url, warnings } = await elected(await application.listen());
-
-    expect([(await call(url, 'log')).status, warnings]).toEqual([200, [expect.stringContaining('invalidations')]]);
+    await expect(application.listen()).rejects.toThrow(/acrossInstances.*LEADER_SECRET/);
   });
 
-  it('differs from a group on embedded Raft, which serves calls and also warns of membership and messages', async () => {
-    const dataDir = await temporaryFolder('without-secret-');
-    const raft = ['change the membership', 'overwrite the log with Raft messages'];
+  it.each(withCalls)("starts with %s if auth is 'none', and logs no warning", async (_, parts) => {
+    const { url, warnings } = await elected(await startApplication({ ...group, auth: 'none' }, parts));
 
-    const { url, warnings } = await startApplication({ name: 'main', dataDir }, { providers: [Reminders] });
+    expect([(await call(url, 'log')).status, warnings]).toEqual([200, []]);
+  });
 
-    expect((await call(url, 'members')).status).toBe(200);
-    expect(warnings).toEqual([warningOf([log, jobs, outcomes, leader, ...raft])]);
+  it('requires the secret from LEADER_SECRET if auth is undefined', async () => {
+    const secret = 'the-secret-of-this-test';
+    process.env['LEADER_SECRET'] = secret;
+    afterTest(() => void delete process.env['LEADER_SECRET']);
+
+    const { url } = await elected(await startApplication({ ...group, auth: undefined }, { providers: [State] }));
+
+    expect((await call(url, 'log')).status).toBe(401);
+    expect((await fetch(`${url}/leader/log`, { headers: { 'x-leader-secret': secret } })).status).toBe(200);
+  });
+});
+
+describe('a group on embedded Raft without a secret', () => {
+  let dataDir: string;
+  const memberAt = async (id: string) => ({ id, url: await freeUrl(), priority: 1 });
+  beforeEach(async () => {
+    dataDir = await temporaryFolder('without-secret-');
+    group = { name: 'main', dataDir };
+  });
+
+  it('does not start with several members', async () => {
+    const members = await Promise.all(['a', 'b', 'c'].map(memberAt));
+
+    await expect(startApplication({ ...group, nodeId: 'a', members })).rejects.toThrow('LEADER_SECRET');
+  });
+
+  it('does not start as a member that joins', async () => {
+    const settings = { nodeId: 'b', members: [await memberAt('a')], joining: await memberAt('b') };
+
+    await expect(startApplication({ ...group, ...settings })).rejects.toThrow('LEADER_SECRET');
+  });
+
+  it('does not start if only its log lists a second member, and starts again with auth', async () => {
+    const settings = { ...group, members: [await memberAt('a')] };
+    const first = await elected(await startApplication({ ...settings, auth: 'none' }));
+    await until('its first entry', () => first.group.election.state().serving);
+    await first.group.membership.addLearner(await memberAt('b'));
+    await first.app.close();
+
+    await expect(startApplication(settings)).rejects.toThrow(/its log lists several members.*LEADER_SECRET/);
+    await elected(await startApplication({ ...settings, auth: 'none' }));
+  });
+
+  it.each([
+    ['Express', () => new ExpressAdapter()],
+    ['Fastify', () => new FastifyAdapter()],
+  ])('closes the routes and streams of a sole member on %s, which still does its work', async (_, adapter) => {
+    const parts = { providers: [Reminders, State], controllers: [ForwardedController], adapter: adapter() };
+    const application = await createApplication([group], parts);
+    application.app.get(LeaderGroups).memberStreams.add(application.group, '/service', service);
+    const { url, jobs, warnings } = await elected(await application.listen());
+
+    await jobs.schedule('remind', { id: 'one', at: new Date() });
+    await application.group.log.propose(1);
+
+    await expectClosed(url);
+    expect([await opensStream(`${url}/raft/main/stream`), await opensStream(`${url}/service`)]).toEqual([false, false]);
+    expect([(await fetch(`${url}/work`)).status, warnings]).toEqual([200, []]);
+    await until('the run', async () => (await jobs.history('remind', { id: 'one' }))[0]?.outcome === 'done');
+  });
+
+  it("keeps the routes and streams of a sole member open if auth is 'none'", async () => {
+    const { url } = await elected(await startApplication({ ...group, auth: 'none' }));
+
+    expect([(await call(url, 'log')).status, await opensStream(`${url}/raft/main/stream`)]).toEqual([200, true]);
+  });
+
+  it('rejects a second member, which could not call the first', async () => {
+    const { membership } = (await elected(await startApplication(group))).group;
+
+    await expect(membership.addLearner(await memberAt('b'))).rejects.toThrow('LEADER_SECRET');
+    expect(membership.members()).toHaveLength(1);
+  });
+
+  it('names the secret to a script that starts alongside the sole member', async () => {
+    const { members, nodeId } = (await startApplication(group)).group.config;
+    const identity = new IdentityFile(nodeFileOps, dataDir, group.name);
+    await until('the member has marked its folder', async () => (await identity.read(nodeId)) !== undefined);
+    const imports = [LeaderModule.forRoot({ dataDir, members, metrics: false })];
+
+    const script = NestFactory.createApplicationContext(
+      { module: class {}, imports },
+      { logger: false, abortOnError: false },
+    );
+
+    await expect(script.then((context) => context.close())).rejects.toThrow(/observer.*LEADER_SECRET/);
   });
 });
 

@@ -23,7 +23,7 @@ const start = (options: object) =>
   startApplication({ name: 'main', engine: memoryEngine(), ...options }, { controllers: [Reports] });
 
 it.each([
-  ['hides', 'without', {}, 'Reports.isConnected failed'],
+  ['hides', 'without', { auth: 'none' }, 'Reports.isConnected failed'],
   ['shows', 'with', { auth: sharedSecret(secret) }, 'Reports.isConnected failed: login failed for admin'],
 ])("GET /leader/fitness %s a check's error %s a secret", async (_, __, options, why) => {
   const { url } = await start(options);

@@ -98,11 +98,11 @@ it('an application that cannot listen for the other members does not start, and 
   server.on('request', (_, response) => response.writeHead(404).end());
   const other = 'b=http://127.0.0.1:1';
 
-  const taken = startWorker({ nodeId: 'a', members: `a=http://127.0.0.1:${port},${other}` });
+  const taken = startWorker({ nodeId: 'a', members: `a=http://127.0.0.1:${port},${other}`, auth: 'none' });
   await expect(taken).rejects.toThrow(
     new RegExp(`no HTTP server of its own and cannot listen on 127.0.0.1, port ${port}, .*EADDRINUSE.*Correct the url`),
   );
-  const secure = startWorker({ nodeId: 'c', members: `c=https://127.0.0.1:${port},${other}` });
+  const secure = startWorker({ nodeId: 'c', members: `c=https://127.0.0.1:${port},${other}`, auth: 'none' });
   await expect(secure).rejects.toThrow(/cannot serve https:.* use an http URL, or set `listen`/);
 
   await new Promise((resolve) => server.close(resolve));

@@ -19,6 +19,10 @@ export class PeerMessages {
       reject(reply, 404, 'This process has no such group.');
       return;
     }
+    if (group.config.isClosed) {
+      reject(reply, 403, `Group ${name} has no secret, so it accepts no messages. Set LEADER_SECRET on all members.`);
+      return;
+    }
     const body = await readBody(request);
     if (body === undefined || body.length === 0) {
       reject(reply, 400, 'The body must have the type application/octet-stream.');

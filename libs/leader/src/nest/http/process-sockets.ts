@@ -25,7 +25,7 @@ export class ProcessSockets implements OnModuleInit, OnApplicationShutdown {
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     const application = this.adapterHost.httpAdapter?.getHttpServer() as ApplicationServer | undefined;
     application?.once('listening', () => {
-      const called = this.groups.all.filter((group) => !group.traits.ownsUrl && !this.groups.isClosed(group));
+      const called = this.groups.all.filter((group) => !group.traits.ownsUrl && !group.config.isClosed);
       this.servers = called.flatMap(
         ({ bootId, config: { auth } }) =>
           serveProcessSocket(application, { bootId, auth })?.on('error', (error) =>

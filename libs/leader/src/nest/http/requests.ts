@@ -81,7 +81,7 @@ export function namedGroup(groups: LeaderGroups, name: string | undefined): Host
  */
 export function requestedGroup(groups: LeaderGroups, name: string | undefined): HostedGroup {
   const group = namedGroup(groups, name);
-  if (!groups.isClosed(group)) return group;
+  if (!group.config.isClosed) return group;
   throw problemException(
     403,
     `Group ${group.config.name} has no secret, so it serves only its status and fitness. Nothing was done. To use this ` +

@@ -23,7 +23,7 @@ const nothing = Buffer.alloc(0);
  * parsers, guards, interceptors and filters. Those are meant for the application's own clients. A member has no API key
  * or CSRF token, and it sends more requests than a rate limit allows.
  *
- * Every other call is passed on unchanged, and reaches `LeaderCallGuard` after the application's own protection. Calls
+ * Every other call is passed on, and reaches `LeaderCallGuard` after the application's own protection. Calls
  * from web pages are also passed on, because a page cannot read a response without the application's CORS headers.
  */
 @Injectable()
@@ -47,7 +47,7 @@ export class VerifiedCalls implements OnModuleInit {
       return path.startsWith(`${basePath}/`) ? `${method} ${path.slice(basePath.length)}` : '';
     };
     const servesCalls = (): boolean =>
-      this.groups.all.some((group) => !group.config.isSingleProcess && !this.groups.isClosed(group));
+      this.groups.all.some(({ config }) => !config.isSingleProcess && !config.isClosed);
     acceptBinaryBodies(httpAdapter, (request) => this.routes.has(routeOf(request)) && servesCalls());
     if (!this.verification.isPossible) return;
     const isInFront = interceptRequests(httpAdapter, (request, response, actions) => {

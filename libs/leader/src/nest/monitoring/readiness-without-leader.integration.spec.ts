@@ -62,7 +62,7 @@ function healthOf({ app }: ServerApplication): GroupHealth {
   });
 
   it('an API with a state machine is not ready, because its proposals need a leader', async () => {
-    const api = await startApplication({ ...group, lead: false }, { providers: [State] });
+    const api = await startApplication({ ...group, lead: false, auth: 'none' }, { providers: [State] });
 
     expect(healthOf(api)).toMatchObject({ ready: false, obstacle: { kind: 'noLeader' } });
   });
