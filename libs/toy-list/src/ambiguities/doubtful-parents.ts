@@ -121,7 +121,10 @@ function totalsOfSimilarRows(columns: ToyColumns, selection: RowSelection): read
       // The store's own CSV export has three columns and no parent products, and must always be accepted.
       (header.cells.length > 3 || stockOf(row, columns) === undefined),
   );
-  const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
+  const toyName = (each: ProductRow): string => {
+    const { product, suffix } = toyNameOf(each, columns);
+    return product + suffix;
+  };
   const summaryAmong = summaryFinder(columns);
   const problems = new Map<Row, ToyProblem>();
   const keys = [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)];

@@ -1,4 +1,4 @@
-import { folded } from '../cells/folded.js';
+import { foldedOnce } from '../rows/once-per-cell.js';
 import { decidingCells, type RowSelection } from '../rows/rows-for-sale.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import type { ToyColumns } from '../table/toy-columns.js';
@@ -27,14 +27,17 @@ export function skipChoices(
   const others = sold.filter((each) => !isTotal(each));
   const usedByOthers = offsets.map((offset) => ({
     offset,
-    values: new Set(others.flatMap((each) => decidingCells(each, offset, columns, parents).map(folded))),
+    values: new Set(
+      others.flatMap((each) => decidingCells(each, offset, columns, parents).map((cell) => foldedOnce(cell, columns))),
+    ),
   }));
   return (total) => {
     for (const { offset, values } of usedByOthers) {
       const value = inheritedCell(total, offset);
       const options = columns.header.option('skip', offset, { value });
       // A wildcard replaces what cannot be typed into a shell, and could match other rows.
-      if (!values.has(folded(value)) && !options.includes('*')) return [{ options, effect: 'skip the parent' }];
+      if (!values.has(foldedOnce(value, columns)) && !options.includes('*'))
+        return [{ options, effect: 'skip the parent' }];
     }
     return [];
   };

@@ -2,6 +2,7 @@ import { folded } from '../cells/folded.js';
 import { coversValues, isSingleValue } from '../cells/option-value.js';
 import { groupBy } from '../group-by.js';
 import { linesOf, stockOf } from '../rows/inferred-parents.js';
+import { oncePerCell } from '../rows/once-per-cell.js';
 import type { RowSelection } from '../rows/rows-for-sale.js';
 import { identifierHeader, optionHeader } from '../table/column-words.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
@@ -63,6 +64,8 @@ export function variantTotals(columns: ToyColumns, selection: RowSelection): rea
     });
 }
 
+const titleIn = oncePerCell((cell) => folded(cell).replace(/(?<=.)[.,;:!]$/, ''));
+
 function variantsIn({ all, sold, parents }: RowSelection, columns: ToyColumns, options: readonly number[]): Variant[] {
   const soldRows = new Set(sold.map(({ row }) => row));
   // Shopify writes the title only into the row of the first variant, and exports no parent rows.
@@ -72,7 +75,7 @@ function variantsIn({ all, sold, parents }: RowSelection, columns: ToyColumns, o
     .filter(({ row }) => !parents.has(row))
     .map((each) => ({
       ...each,
-      title: folded(inheritedCell(each, columns.roles.get('name')?.[0] ?? -1)).replace(/(?<=.)[.,;:!]$/, ''),
+      title: titleIn(inheritedCell(each, columns.roles.get('name')?.[0] ?? -1), columns),
       values: options.map((offset) => folded(each.row.cells[offset] ?? '')),
       stock: stockOf(each.row, columns) ?? 0,
       isSold: soldRows.has(each.row),
@@ -111,7 +114,7 @@ function totalAmong(family: readonly Variant[]): Variant | undefined {
     if (differences.some(({ value, others }) => coversValues(value, others))) return true;
     // Two variants often have the same stock.
     if (stocked.length < 2 || candidate.isDeclared) return false;
-    const hasTwin = stocked.some(({ values }) => values.join('\n') === candidate.values.join('\n'));
+    const hasTwin = stocked.some(({ values }) => values.every((value, index) => value === candidate.values[index]));
     return hasTwin || !differences.every(({ value }) => isSingleValue(value));
   });
 }

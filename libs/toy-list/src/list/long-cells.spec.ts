@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { toysOf } from '../testing/read-list.js';
 import { parseToys } from './toys-csv.js';
@@ -36,6 +37,46 @@ describe('a toy list with a very long cell', () => {
     const longRun = timeInEachColumn(pair.repeat(6_000));
 
     expect(longRun / shortRuns).toBeLessThan(5);
+  });
+
+  const words = (count: number): string => Array.from({ length: count }, (_, number) => `w${number}`).join(' ');
+  const values = (count: number): string => words(count).replace(/ ?w/g, '|Value=w');
+  const variants = (count: number): string => words(count).replace(/ ?(w\d+)/g, 'h,,$1,1,2\n');
+
+  it.each<[string, (count: number) => string]>([
+    ['a title that repeats many options', (count) => `h,${words(count)},${values(count)},1,2\n`],
+    ['a title that many variants inherit', (count) => `h,${words(4 * count)},S,1,2\n${variants(count)}`],
+    [
+      'an option that nearly matches its title',
+      (count) => `h,${'a '.repeat(40 * count)},${'a '.repeat(10 * count)}b${' a'.repeat(10 * count)},1,2\n`,
+    ],
+  ])(
+    'is read about as fast as 16 lists of a sixteenth of its size, with %s',
+    (_, rowsFor) => {
+      const cpuTime = (count: number, repeats: number): number => {
+        const list = `Handle,Title,Option1 Value,Stock,Price\n${rowsFor(count)}`;
+        const start = process.cpuUsage();
+        for (let repeat = 0; repeat < repeats; repeat++)
+          expect(parseToys(list, { options: { 'long-names': ['shorten'] } }).kind).toBe('valid');
+        const { user, system } = process.cpuUsage(start);
+        return user + system;
+      };
+
+      const small = cpuTime(200, 16);
+
+      expect(cpuTime(3200, 1) / small).toBeLessThan(4);
+    },
+    60_000,
+  );
+
+  it('tags shortened names with the digest of their whole text', () => {
+    const titles = ['a', 'b'].map((end) => `${words(500)} ${end}`);
+    const list = `Title,Option1 Value,Stock,Price\n${titles.map((title) => `${title},S,1,2\n`).join('')}`;
+    const tagOf = (title: string): string => createHash('sha256').update(`${title} (S)`).digest('hex').slice(0, 8);
+
+    expect(parseToys(list, { options: { 'long-names': ['shorten'] } })).toMatchObject({
+      toys: titles.map((title) => ({ name: expect.stringContaining(`… (S) #${tagOf(title)}`) })),
+    });
   });
 
   it('ignores any number of zeros at the end of a quantity, but not a digit after them', () => {

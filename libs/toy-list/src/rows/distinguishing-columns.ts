@@ -4,7 +4,7 @@ import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
 import type { ProductRow } from '../table/product-rows.js';
 import type { ToyColumns } from '../table/toy-columns.js';
 import type { Choice } from '../toys-problem.js';
-import { mentions, type ToyName } from './toy-name.js';
+import type { ToyName } from './toy-name.js';
 
 /** An export may have one row for each photo of a product. */
 const photoHeader = /image|photo|picture|media|bild|foto/;
@@ -42,7 +42,7 @@ export function distinguishingChoices(
   const renames = (offset: number): boolean =>
     known.some((name, index) => {
       const cell = rows[index]?.row.cells[offset];
-      return name !== undefined && cell && !mentions(name.product, cell);
+      return name !== undefined && cell && !name.title.mentions(cell);
     });
   const photos = header.matching(photoHeader);
   const free = [...header.cells.keys()].filter(

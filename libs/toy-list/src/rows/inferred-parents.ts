@@ -5,6 +5,7 @@ import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
 import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
 import { cellOf, cellsOf, type ToyColumns } from '../table/toy-columns.js';
 import { type Choice, ToyListError } from '../toys-problem.js';
+import { foldedOnce } from './once-per-cell.js';
 
 const depthMax = 8;
 
@@ -30,7 +31,8 @@ export function withInferredParents(all: readonly ProductRow[], columns: ToyColu
 
   const products = groupBy(
     all.filter(({ row, kind }) => kind === 'product' && !parentOf.has(row)),
-    (each) => folded(inheritedCell(each, columns.roles.get('product')?.[0] ?? -1) || inheritedCell(each, name)),
+    (each) =>
+      foldedOnce(inheritedCell(each, columns.roles.get('product')?.[0] ?? -1) || inheritedCell(each, name), columns),
   );
   for (const product of products.values())
     if (product.length > 1) for (const [row, parent] of linksByOptions(product, columns)) parentOf.set(row, parent);
@@ -67,7 +69,7 @@ function ancestorsOf(row: Row, parentOf: ReadonlyMap<Row, Row>, choices: readonl
 
 /** Links each variant row to the parent row whose option values are a prefix of its own: (red, L) to (red). */
 function linksByOptions(product: readonly ProductRow[], columns: ToyColumns): readonly (readonly [Row, Row])[] {
-  const nameOf = (row: Row): string => folded(cellOf(row, columns, 'name'));
+  const nameOf = (row: Row): string => foldedOnce(cellOf(row, columns, 'name'), columns);
   const [shortest = ''] = product.map(({ row }) => nameOf(row)).sort((a, b) => a.length - b.length);
   const described = describingOptions(columns);
   const offsets = described.length > 0 ? described : (columns.roles.get('option') ?? []);

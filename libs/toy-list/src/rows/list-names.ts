@@ -38,13 +38,13 @@ export function listNames(
   { columns, options, existing }: NamingContext,
 ): readonly ListedName[] {
   const parts = rows.map((row) => namePartsOf(row, columns));
-  const named = (keeps: (option: VariantOption, of: NameParts) => boolean): readonly ListedName[] => {
-    const names = parts.map((each) => nameWith(each, (option) => !option.isInTitle || keeps(option, each)));
+  const named = (keeps: (option: VariantOption) => boolean): readonly ListedName[] => {
+    const names = parts.map((each) => nameWith(each, (option) => !option.isInTitle || keeps(option)));
     const short = options.longNames === 'shorten' ? shortenedNames(names, existing) : [];
     return names.map((name, offset) => ({ ...name, ...(short[offset] ?? { text: name.product + name.suffix }) }));
   };
-  const repeatedIn = (each: NameParts): readonly VariantOption[] => each.options.filter(({ isInTitle }) => isInTitle);
-  const repeatedCount = parts.reduce((most, each) => Math.max(most, repeatedIn(each).length), 0);
+  const repeated = parts.map((each) => each.options.filter(({ isInTitle }) => isInTitle));
+  const repeatedCount = repeated.reduce((most, { length }) => Math.max(most, length), 0);
   if (repeatedCount === 0) return named(() => false);
 
   const preferred = named(distinguishing(parts, columns));
@@ -56,10 +56,11 @@ export function listNames(
   // The bits of `kept` select the repeated options.
   for (let kept = 1; kept < 2 ** Math.min(repeatedCount, repeatedOptionsMax); kept++) {
     if (existing.size === 0 || rows.every((_, offset) => knownAt(offset))) break;
+    const selected = new Set(repeated.flatMap((each) => each.filter((_, bit) => ((kept >> bit) & 1) === 1)));
     known.push(
       unambiguousIn(
         existing,
-        named((option, each) => ((kept >> repeatedIn(each).indexOf(option)) & 1) === 1),
+        named((option) => selected.has(option)),
       ),
     );
   }
@@ -86,7 +87,7 @@ function distinguishing(parts: readonly NameParts[], { header }: ToyColumns): (o
   const identifiers = header.matching(identifierHeader);
   const keyOf = ({ column, value }: VariantOption): string => `${column} ${value.toLowerCase()}`;
   const differing = new Set<VariantOption>();
-  for (const variants of groupBy(parts, ({ product }) => product).values())
+  for (const variants of groupBy(parts, ({ title }) => title.product).values())
     for (const same of groupBy(
       variants.flatMap(({ options }) => options),
       keyOf,

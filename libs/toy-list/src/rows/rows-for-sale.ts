@@ -1,7 +1,8 @@
 import type { RowRemark } from '@toystore/contracts';
 import { identifierHeader, parentHeader, statusHeader } from '../table/column-words.js';
-import { folded, matchesPattern } from '../cells/folded.js';
+import { matchesPattern } from '../cells/folded.js';
 import { withInferredParents } from './inferred-parents.js';
+import { foldedOnce } from './once-per-cell.js';
 import { inheritedCell, type ProductRow, productRows, type Row, type RowKind } from '../table/product-rows.js';
 import { flagOf, isForSale, statusOf } from '../table/status-words.js';
 import { cellOf, cellsOf, type Role, type ToyColumns } from '../table/toy-columns.js';
@@ -113,7 +114,9 @@ export function decidingCells(
   const ofParents = each.ancestors.flatMap((parent) => {
     const cell = parent.cells[offset] ?? '';
     const kind = parents.get(parent);
-    return cell !== '' && kind !== undefined && (kind === 'parent' || isStatus(folded(cell))) ? [cell] : [];
+    return cell !== '' && kind !== undefined && (kind === 'parent' || isStatus(foldedOnce(cell, columns)))
+      ? [cell]
+      : [];
   });
   return [inheritedCell(each, offset), ...ofParents];
 }
@@ -159,7 +162,7 @@ function excludingCell(
   parents: Parents,
   excludes: (value: string) => boolean,
 ): string | undefined {
-  const cell = decidingCells(each, offset, columns, parents).find((text) => excludes(folded(text)));
+  const cell = decidingCells(each, offset, columns, parents).find((text) => excludes(foldedOnce(text, columns)));
   if (cell === undefined) return undefined;
   const source = [each.row, ...each.ancestors].find(({ cells }) => (cells[offset] ?? '') === cell);
   const owner = source === each.row ? '' : ` for its product on line ${source?.line}`;

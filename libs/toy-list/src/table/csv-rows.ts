@@ -1,6 +1,8 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import type { Row } from './product-rows.js';
 
+const [tab, newline, space, quote] = [0x09, 0x0a, 0x20, 0x22];
+
 class EnoughRows extends Error {}
 
 /** Reads up to `rowsMax` rows that are not empty. After a row with misplaced quotes, it continues on the next line. */
@@ -10,6 +12,7 @@ export function readRows(text: string, delimiter: string, rowsMax: number): read
   let next = { offset: 0, line: 1 };
   while (next.offset < bytes.length && rows.length < rowsMax) {
     const start = next;
+    blankEmptyRows(bytes, start.offset, delimiter);
     try {
       parse(bytes.subarray(start.offset), {
         delimiter,
@@ -23,6 +26,7 @@ export function readRows(text: string, delimiter: string, rowsMax: number): read
           next = { offset: start.offset + read.bytes, line: start.line + read.lines };
           if (cells.some((cell) => cell !== '')) rows.push({ line: next.line - 1 - breaks, cells });
           if (rows.length >= rowsMax) throw new EnoughRows();
+          blankEmptyRows(bytes, next.offset, delimiter);
           return null;
         },
       });
@@ -40,6 +44,24 @@ export function readRows(text: string, delimiter: string, rowsMax: number): read
     }
   }
   return rows;
+}
+
+/**
+ * Overwrites the rows of empty cells that start at `offset` with spaces, so that the parser skips them. It would create
+ * an error object for each one that is shorter or longer than the first row. Only the parser knows where a row starts,
+ * because a quoted cell may contain such lines.
+ */
+function blankEmptyRows(bytes: Buffer, offset: number, delimiter: string): void {
+  const separator = delimiter.charCodeAt(0);
+  for (let rowStart = offset, at = offset; at < bytes.length; at++) {
+    const byte = bytes[at];
+    if (byte === newline) {
+      bytes.fill(space, rowStart, at);
+      rowStart = at + 1;
+    } else if (byte === quote && bytes[at + 1] === quote && (bytes[at + 2] === separator || bytes[at + 2] === newline))
+      at++;
+    else if (byte !== separator && byte !== space && byte !== tab) return;
+  }
 }
 
 /** If no cell starts with a quote, the line's quotes are text, as in `Doll 12"`. */
