@@ -36,6 +36,7 @@ const exponent = /^(\d)(?:[.,](\d+))?E([-+]?\d{1,2})$/i;
 
 /** Parses a number in European or American notation. Some numbers are ambiguous without the rest of the list. */
 export function readNumber(raw: string): NumberReading {
+  if (raw === '') return none;
   const text = normalized(raw, 'NFKC')
     .replace(/[’\u2019]/g, "'")
     .trim();

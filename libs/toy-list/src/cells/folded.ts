@@ -2,6 +2,7 @@ import { normalized } from './normalized.js';
 
 /** Returns a header or a cell in the form in which it is compared: lower case, without Latin accents or underscores. */
 export function folded(text: string): string {
+  if (text === '') return text;
   const lower = text.toLowerCase();
   const plain = /^[ -~]*$/.test(lower) ? lower : withoutAccents(lower).replaceAll('’', "'");
   return plain.replace(/[\s_]+/g, ' ').trim();

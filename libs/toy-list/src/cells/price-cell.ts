@@ -24,7 +24,7 @@ export interface PriceCell {
  * words.
  */
 export function readPriceCell(cell: string): PriceCell | undefined {
-  if (cell.length > cellLengthMax) return undefined;
+  if (cell === '' || cell.length > cellLengthMax) return undefined;
   const match = withUnit.exec(cell.normalize('NFKC').replace(directionMarks, '').replace(noDecimals, ''));
   if (match === null) return undefined;
   const [, before, amount = '', behind] = match;
