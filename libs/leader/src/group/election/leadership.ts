@@ -99,7 +99,7 @@ export class Leadership {
 
   private reconcile(): void {
     if (this.work !== undefined || this.term === this.target) return;
-    this.work = this.inContext(() => this.approach()).finally(() => {
+    this.work = outsideTrace(() => this.approach()).finally(() => {
       this.work = undefined;
       this.reconcile();
     });
@@ -153,7 +153,11 @@ export class Leadership {
         expired: () => resolve({ error: this.timeoutOf(hook) }),
       });
       if (hook === 'elected') this.electedTimer = timer;
-      this.inContext(() => (hook === 'elected' && this.hooks.makesUntimedCalls === true ? timer.run(call) : call()))
+      // `deposed` keeps the caller's context, which shows whether a job that it would wait for has itself resigned.
+      (hook === 'deposed'
+        ? call()
+        : this.inContext(() => (this.hooks.makesUntimedCalls === true ? timer.run(call) : call()))
+      )
         .then(
           () => resolve(undefined),
           (error: unknown) => resolve({ error }),

@@ -48,7 +48,7 @@ export interface RaftPorts {
 export interface ReplicaUser {
   readonly stateMachine: StateMachine;
   readonly hooks: LeadershipHooks;
-  /** Enters the async context of the hooks and of the replica's own work. By default, they only leave the trace. */
+  /** Enters the async context of `elected` and of the replica's own work. By default, they only leave the trace. */
   readonly inContext?: InContext;
   /** The application's `@FitToLead` methods. By default, there are none. */
   readonly fitness?: readonly FitnessCheck[];
