@@ -18,7 +18,7 @@ export interface RequestChannel {
   expectedJobs(deadline: number): Promise<ExpectedJobs>;
   /** Queries a log index that covers every write that was acknowledged before the call. */
   readIndex(leader: MemberOptions, timeoutMs: number): Promise<number>;
-  /** Queries how many stored requests no leader has applied yet, as far as this process knows. */
+  /** Queries how many stored requests no leader has applied yet. */
   waitingCount?(): Promise<number>;
   ledgerChanged?(): void;
   close(): Promise<void>;

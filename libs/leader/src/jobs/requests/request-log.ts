@@ -59,6 +59,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   readonly inbox: RequestInbox | undefined;
   private readonly forecast: RequestForecast;
   private readonly results: RequestResults;
+  private readonly replica: GroupReplica;
   private readonly group: string;
   private readonly ledger: JobLedger;
   /** Called once when this process begins to fail to read the log. */
@@ -74,6 +75,7 @@ export class RequestLog implements RequestChannel, RequestSource {
     engine: SharedLogEngine,
     private readonly server: ServerLog,
   ) {
+    this.replica = replica;
     this.group = replica.config.name;
     this.clock = replica.ports.clock;
     this.ledger = ledger;
@@ -88,7 +90,7 @@ export class RequestLog implements RequestChannel, RequestSource {
         clock: this.clock,
         log: this.log,
         isNeeded: () => replica.status !== undefined && !server.hasOtherSecret && ledger.hasHandler,
-        joined: () => this.joined(replica),
+        joined: () => this.joined(),
         move: (log, batch) => this.move(log, batch),
         warn,
       });
@@ -138,6 +140,9 @@ export class RequestLog implements RequestChannel, RequestSource {
   waitingCount(): Promise<number> {
     return this.log.useConcurrently(async (log) => {
       const tail = await endOf(log);
+      const isApplied = tail.slot <= this.ledger.lastAppliedSlot(logIdOf(tail));
+      if (!isApplied && !(await this.catchUp(this.clock.now() + this.replica.config.limits.deadlineMs)))
+        throw new Error("the group's log was not read in time");
       return this.backlogLength(log, tail, await requestsThrough(log, tail));
     });
   }
@@ -196,7 +201,8 @@ export class RequestLog implements RequestChannel, RequestSource {
       ]);
   }
 
-  private async joined(replica: GroupReplica): Promise<void> {
+  private async joined(): Promise<void> {
+    const { replica } = this;
     const deadline = this.clock.now() + replica.config.limits.deadlineMs;
     while (replica.status === undefined && this.clock.now() < deadline) await sleep(this.clock, retryMsMax);
     if (replica.status === undefined) throw new Error(replica.ports.engine.serverProblem ?? 'it has not started');
@@ -226,10 +232,14 @@ export class RequestLog implements RequestChannel, RequestSource {
   ): Promise<StoredBatch | undefined> {
     const tail = await this.afterCommitted(log, () => this.endAfterApplied(log, deadline), deadline);
     const before = await requestsThrough(log, tail);
-    const unappliedSlots = tail.slot - this.ledger.lastAppliedSlot(logIdOf(tail));
-    // Counting takes a query, which is saved while the limit is out of reach.
-    const mayBeFull = (unappliedSlots + 1) * batchRequestsMax > backlogRequestsMax;
-    if (mayBeFull && (await this.backlogLength(log, tail, before)) + requests.length > backlogRequestsMax)
+    const isFull = async (): Promise<boolean> => {
+      const unappliedSlots = tail.slot - this.ledger.lastAppliedSlot(logIdOf(tail));
+      // Counting takes a query, which is saved while the limit is out of reach.
+      if ((unappliedSlots + 1) * batchRequestsMax <= backlogRequestsMax) return false;
+      return (await this.backlogLength(log, tail, before)) + requests.length > backlogRequestsMax;
+    };
+    // If this process cannot catch up in time, it exceeds the limit by one batch rather than reject it without proof.
+    if ((await isFull()) && (await this.catchUp(deadline)) && (await isFull()))
       throw new JobRefusedError(requests[0]?.job ?? '', 'backlogFull');
     // The first batch chooses the log's id, so it must be in the first slot.
     const isFirst = tail.slot === genesis.slot;
@@ -273,7 +283,17 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   /**
-   * Counts the stored requests that are not applied yet.
+   * Waits until the ledger has everything that a leader recorded before the call. Until then, requests that were applied
+   * long ago may seem to be waiting. Returns false at the deadline.
+   */
+  private async catchUp(deadline: number): Promise<boolean> {
+    const end = await this.server.readEnd();
+    await Promise.allSettled([this.replica.applied(end, deadline)]);
+    return this.replica.state.appliedIndex >= end;
+  }
+
+  /**
+   * Counts the stored requests that this process has not seen applied.
    *
    * @param total - The number of requests in all batches up to and including `tail`.
    */
