@@ -9,13 +9,18 @@ const off = 0;
 function positions(
   replica: string,
   limits: SnapshotLimits,
-  run: { readonly entries: number; readonly entryBytes: number; readonly stateBytes: number },
+  run: {
+    readonly entries: number;
+    readonly entryBytes: number;
+    readonly stateBytes: number;
+    readonly kind?: Entry['kind'];
+  },
 ): number[] {
   const schedule = new SnapshotSchedule(limits, replica);
   const data = new Uint8Array(run.entryBytes);
   const taken: number[] = [];
   for (let index = 1; index <= run.entries; index++) {
-    schedule.applied({ index: index as LogIndex, term: 1 as Term, kind: 'command', data } satisfies Entry);
+    schedule.applied({ index: index as LogIndex, term: 1 as Term, kind: run.kind ?? 'command', data } satisfies Entry);
     if (!schedule.isDue) continue;
     taken.push(index);
     schedule.taken(index, run.stateBytes);
@@ -63,12 +68,27 @@ describe('SnapshotSchedule', () => {
     },
   );
 
-  it('takes no snapshot if both thresholds are disabled', () => {
+  it.each([
+    [10, 1024],
+    [8192, 8192],
+  ])('lets the job records that follow a snapshot of %i KiB grow to between half and all of %i KiB', (state, log) => {
+    const limits = { snapshotEveryEntries: 50_000, snapshotEveryBytes: 64 * kibibyte * kibibyte };
+    const run = { entries: 20_000, entryBytes: kibibyte, stateBytes: state * kibibyte };
+
+    const later = gaps(positions('a', limits, { ...run, kind: 'noop' })).slice(1);
+
+    expect(later.length).toBeGreaterThan(1);
+    expect(Math.max(...later)).toBeLessThanOrEqual(log);
+    expect(Math.min(...later)).toBeGreaterThanOrEqual(log / 2);
+    expect(positions('a', limits, run)).toEqual([]);
+  });
+
+  it.each(['command', 'noop'] as const)('takes no snapshot of %s entries if both thresholds are disabled', (kind) => {
     expect(
       positions(
         'a',
         { snapshotEveryEntries: off, snapshotEveryBytes: off },
-        { entries: 1000, entryBytes: kibibyte, stateBytes: 1 },
+        { entries: 2000, entryBytes: kibibyte, stateBytes: 1, kind },
       ),
     ).toEqual([]);
   });

@@ -12,6 +12,11 @@ const fractionMin = 0.5;
 const overdueFactor = 1.5;
 /** Scales down the snapshot thresholds after restoring a snapshot that is one blob, so that it is soon split up. */
 const fractionAfterUnsplit = 0.1;
+/**
+ * The threshold for the bytes of entries that are not commands, which record jobs. Each replaces earlier ones, and no
+ * job starts after a restart until all have been replayed.
+ */
+const internalBytesMax = 1024 * 1024;
 
 /**
  * Decides when to take a snapshot: after enough entries or enough bytes, but never before the log is as large as the
@@ -25,6 +30,7 @@ const fractionAfterUnsplit = 0.1;
 export class SnapshotSchedule {
   private entries = 0;
   private bytes = 0;
+  private internalBytes = 0;
   private lastBytes = 0;
   private fraction: number;
 
@@ -47,12 +53,14 @@ export class SnapshotSchedule {
   applied(entry: Entry): void {
     this.entries++;
     this.bytes += entry.data.length;
+    if (entry.kind !== 'command') this.internalBytes += entry.data.length;
   }
 
   /** @param bytes - The size of the snapshot. If it is unknown, the size of the previous one is assumed. */
   taken(index: number, bytes = this.lastBytes): void {
     this.entries = 0;
     this.bytes = 0;
+    this.internalBytes = 0;
     this.lastBytes = bytes;
     this.fraction = thresholdFractionOf(this.replica, index);
   }
@@ -72,7 +80,9 @@ export class SnapshotSchedule {
     const { snapshotEveryEntries, snapshotEveryBytes } = this.limits;
     if (this.bytes < this.lastBytes * fraction) return false;
     return (
-      isReached(this.entries, snapshotEveryEntries * fraction) || isReached(this.bytes, snapshotEveryBytes * fraction)
+      isReached(this.entries, snapshotEveryEntries * fraction) ||
+      isReached(this.bytes, snapshotEveryBytes * fraction) ||
+      isReached(this.internalBytes, Math.min(snapshotEveryBytes, internalBytesMax) * fraction)
     );
   }
 }
