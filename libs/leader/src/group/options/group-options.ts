@@ -86,7 +86,7 @@ export interface GroupOptions {
   readonly replaceSecret?: boolean;
   /**
    * Starts with all jobs paused, for example on a restored copy of a database. Before it starts any run, a leader with
-   * this option pauses every job and handler that is recorded in the log, and keeps their waiting runs (`hold: true`).
+   * this option pauses every job and handler that is recorded in the log, and keeps their waiting runs.
    * Each is paused once, so a job that is resumed stays resumed across failovers and restarts. Unrecorded jobs do not
    * run while the option is set. Set it on all instances. Defaults to true if `LEADER_PAUSE_JOBS=true` is set, and
    * otherwise to false.

@@ -35,7 +35,7 @@ interface Once {
    * The time of the single run. If it is in the past, the job runs immediately.
    *
    * Scheduling the same `id` and `at` again makes a `missed` run due again. It does not repeat a run that has started,
-   * as long as its history is kept.
+   * as long as its history is kept. With other `data`, that call rejects.
    */
   readonly at: Date;
   readonly cron?: undefined;

@@ -39,7 +39,7 @@ export class SchedulerWarnings {
       count,
       (total) =>
         `the pause of job ${JSON.stringify(job)} dropped ${total} waiting or one-off run(s)${exampleOf(name)}. ` +
-        'They do not run after resume, and the history lists them. To keep such runs, pause with { hold: true }',
+        'They do not run after resume, and the history lists them. To keep such runs, pause without { hold: false }',
     );
   }
 

@@ -25,17 +25,6 @@ export function marksOf<T>(key: symbol, instance: object, name: string): readonl
   return (Reflect.getOwnMetadata(key, declaring, name) ?? Reflect.getMetadata(key, method) ?? []) as readonly T[];
 }
 
-/**
- * Returns the number of parameters that the method declares. Unlike `Function.length`, TypeScript's metadata also
- * counts optional parameters and is not affected by wrappers.
- */
-export function parameterCountOf(instance: object, name: string): number {
-  const declaring = declarerOf(instance, name);
-  const types = Reflect.getOwnMetadata('design:paramtypes', declaring, name) as readonly unknown[] | undefined;
-  const method = (declaring as Readonly<Record<string, () => unknown>>)[name];
-  return Math.max(types?.length ?? 0, method?.length ?? 0);
-}
-
 function declarerOf(instance: object, name: string): object {
   const prototype = Object.getPrototypeOf(instance) as object;
   return Object.hasOwn(prototype, name) ? prototype : declarerOf(prototype, name);
