@@ -45,8 +45,6 @@ const historyRowsMax = 1016;
  */
 @Injectable()
 export class JobsController implements OnModuleInit {
-  protected readonly isGuarded: boolean = false;
-
   constructor(
     private readonly providers: ModuleRef,
     private readonly modules: ModulesContainer,
@@ -57,7 +55,6 @@ export class JobsController implements OnModuleInit {
       throw new InvalidOptionsError('LeaderJobsModule', [
         'the application has no LeaderModule: import LeaderModule.forRoot() too',
       ]);
-    if (this.isGuarded) this.providers.get(LeaderGroups, { strict: false }).hasGuardedJobsPage = true;
   }
 
   @Get()

@@ -25,10 +25,6 @@ export interface LeaderJobsModuleOptions {
    * The page's requests carry cookies and Basic authentication, but no bearer token. For Basic authentication, set the
    * header `WWW-Authenticate: Basic` before you throw `UnauthorizedException`, so that the browser prompts for the
    * password.
-   *
-   * With embedded Raft, also set `LEADER_SECRET` on all members. Without it, the leader cannot distinguish another
-   * instance from a client that bypasses the guards, so calls such as `run` fail with `JobRefusedError` on other
-   * instances.
    */
   readonly guards?: readonly (CanActivate | Type<CanActivate>)[];
   /** Whether every client that passes the application's global guards may view and control the jobs. Default: false. */
@@ -94,9 +90,7 @@ export class LeaderJobsModule {
     // Path and guards are metadata of a class, so each page needs a class of its own.
     @Controller({ path, version: VERSION_NEUTRAL })
     @UseGuards(...guards)
-    class LeaderJobsController extends JobsController {
-      protected override readonly isGuarded = guards.length > 0;
-    }
+    class LeaderJobsController extends JobsController {}
     for (const decorator of decorators) decorator(LeaderJobsController);
     // An application that passes a decorator such as `ApiTags` wants the routes in its document.
     const isDocumented = Reflect.getMetadataKeys(LeaderJobsController).some((key) =>

@@ -19,7 +19,10 @@ export interface JobTransaction {
   query(text: string, values: string[]): PromiseLike<unknown>;
 }
 
-/** A commit is not announced. This process polls most often right after its own insert, and then less and less often. */
+/**
+ * A commit is not announced, because `NOTIFY` would make it take a server-wide lock. This process polls most often right
+ * after its own insert.
+ */
 const pollMsMin = 15;
 const pollMsMax = 2000;
 

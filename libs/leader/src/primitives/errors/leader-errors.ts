@@ -412,7 +412,7 @@ export class UnknownJobError extends LeaderError {
  * - `declared`: the job cannot be removed, because a running instance declares it.
  * - `backlogFull`: too many stored requests are waiting for a leader.
  * - `earlierRelease`: the leader's release does not support the request.
- * - `noSecret`: the jobs page has guards, but the group has no secret.
+ * - `noSecret`: the leader runs release 0.10.0 with a guarded jobs page, and the group has no secret.
  */
 export type JobRefusal =
   | 'paused'

@@ -7,7 +7,8 @@ import { secretHeader, withSecret } from './secret-header.js';
  * Creates a {@link CallAuthenticator} that trusts every caller that knows the secret as a member or a directory of the
  * group, and rejects all other callers. The secret is sent with each call, in the header `x-leader-secret`, so it does
  * not protect against an attacker who can read the traffic. Use TLS or a private network. `LeaderModule` removes that
- * header from every request before the application's middleware and handlers see it.
+ * header from every request before the application's middleware and handlers see it. Only Fastify's own logger can
+ * see it earlier, on a server that Nest has not created, and only with a serializer that prints headers.
  *
  * To rotate the secret, pass the old or the new secret as `second` in the second argument. It is accepted from other
  * processes, but never sent.
