@@ -1,33 +1,22 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { barChart } from './bar-chart.js';
-import { benchCache } from './cache-bench.js';
+import { benchFollowReads } from './cache/reads.js';
+import { benchFollowWrites } from './cache/writes.js';
 import { isBuilt } from './compare/checkout.js';
 import { benchCompare } from './compare/compare.js';
 import { type MeasureName, measureNames } from './compare/measures.js';
-import { benchFailover, killsDefault } from './failover.js';
-import { benchFollowLog } from './follow/change-log.js';
-import { benchFollowReads } from './follow/reads.js';
-import { benchFollowWrites } from './follow/writes.js';
-import { benchGrowth } from './growth.js';
-import { benchInstances } from './instances.js';
-import type { Schedule } from './interleaved-rounds.js';
-import { benchJobDeployments } from './jobs/job-deployments.js';
-import { benchJobKills } from './jobs/job-kills.js';
-import { benchManyJobs } from './jobs/many-jobs.js';
-import { benchLeases } from './jobs/leases.js';
-import { benchSchedules } from './jobs/many-schedules.js';
-import { benchLogStore } from './log-store-bench.js';
-import { type Measurement, measurementAsMarkdown, printMeasurement } from './measurement.js';
-import { benchOrders } from './orders.js';
-import { benchOverload } from './overload.js';
-import { benchProductLists } from './product-lists.js';
-import { reportBenchmark } from './progress.js';
-import { benchReplicatedLog } from './replicated-log-bench.js';
-import { benchRestart } from './restart.js';
-import { useScratchFolder } from './scratch-folder.js';
-import { benchSplit } from './split-stores.js';
+import { benchFailover, killsDefault } from './failover/failover.js';
+import { benchGrowth } from './growth/growth.js';
+import { barChart } from './harness/bar-chart.js';
+import type { Schedule } from './harness/interleaved-rounds.js';
+import { type Measurement, measurementAsMarkdown, printMeasurement } from './harness/measurement.js';
+import { reportBenchmark } from './harness/progress.js';
+import { useScratchFolder } from './harness/scratch-folder.js';
+import { benchDrain } from './jobs/drain.js';
+import { benchSchedule } from './jobs/schedule.js';
+import { benchReplicatedLog } from './log/replicated-log-bench.js';
+import { benchOrders } from './orders/orders.js';
 
 function positiveCount(text: string): string {
   if (!/^[1-9]\d{0,5}$/.test(text)) throw new InvalidArgumentError('It must be a whole number of at least 1.');
@@ -90,24 +79,13 @@ function schedule(): Partial<Schedule> {
 }
 
 const measurements: Record<string, () => Promise<Measurement | readonly Measurement[]>> = {
-  cache: () => benchCache(),
-  instances: () => benchInstances(rounds()),
   'follow-reads': () => benchFollowReads(rounds()),
   'follow-writes': () => benchFollowWrites(rounds()),
-  'follow-log': () => benchFollowLog(schedule()),
   orders: () => benchOrders(schedule()),
-  overload: () => benchOverload(),
   growth: () => benchGrowth(),
-  split: () => benchSplit(rounds()),
-  lists: () => benchProductLists(rounds()),
-  commits: () => benchLogStore(rounds()),
-  jobs: () => benchManyJobs(),
-  'job-kills': () => benchJobKills({ kills: Number(given().kills) }),
-  'job-deployments': () => benchJobDeployments({ restarts: Number(given().kills) }),
-  schedules: () => benchSchedules(rounds()),
-  leases: () => benchLeases(rounds()),
+  schedule: () => benchSchedule(rounds()),
+  drain: () => benchDrain(rounds()),
   log: () => benchReplicatedLog(rounds()),
-  restart: () => benchRestart(rounds()),
   failover: () => benchFailover({ kills: Number(given().kills) }),
   compare: () =>
     benchCompare({
@@ -128,20 +106,16 @@ const program = new Command('bench')
   )
   .option(
     '--kills <n>',
-    'how many times failover, job-kills and job-deployments stop a leader; also applies to compare, which defaults to 3 per round',
+    'how many times failover kills the leader; also applies to compare, which defaults to 3 per round',
     positiveCount,
     String(killsDefault),
   )
   .option(
     '--rounds <n>',
-    'number of interleaved rounds in instances, follow-*, orders, restart, split, lists, commits, log, schedules, leases and compare',
+    'number of interleaved rounds in follow-*, orders, schedule, drain, log and compare',
     positiveCount,
   )
-  .option(
-    '--seconds <s>',
-    'length of a round of load in orders and compare (default: 2), or of the writes in follow-log (default: 120)',
-    positiveSeconds,
-  )
+  .option('--seconds <s>', 'length of a round of load in orders and compare (default: 2)', positiveSeconds)
   .option('--warm-up <s>', 'seconds of warm-up for each service in orders and compare (default: 20)', positiveSeconds)
   .option('--baseline <dir>', 'the built checkout that compare measures alongside this one', builtCheckout)
   .option('--only <list>', `what compare measures, any of: ${measureNames.join(',')}`, measureList)

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { LocalStore, startStore } from '@toystore/lab';
-import { withStore } from '../bench-store.js';
+import { withStore } from '../store/bench-store.js';
 
 /** One value for each of the two checkouts that the benchmark compares. */
 export type Pair<T> = readonly [current: T, baseline: T];

@@ -1,6 +1,7 @@
-import { median, medianAndRange, ratiosByRound } from '../figures.js';
-import type { Measurement } from '../measurement.js';
-import { type Comparison, isWithin } from './comparison.js';
+import { isWithin } from '../harness/budget.js';
+import { median, medianAndRange, ratiosByRound } from '../harness/figures.js';
+import type { Measurement } from '../harness/measurement.js';
+import type { Comparison } from './comparison.js';
 
 const columns = ['measure', 'this checkout', 'baseline', 'ratio'];
 const legend =

@@ -1,10 +1,10 @@
-import type { Schedule } from '../interleaved-rounds.js';
-import type { Measurement } from '../measurement.js';
-import { reportStep } from '../progress.js';
-import { thisCheckout } from '../this-checkout.js';
+import type { Schedule } from '../harness/interleaved-rounds.js';
+import type { Measurement } from '../harness/measurement.js';
+import { reportStep } from '../harness/progress.js';
 import { compareReport } from './compare-report.js';
 import type { Comparison } from './comparison.js';
 import { type MeasureName, measureNames, measures } from './measures.js';
+import { thisCheckout } from './this-checkout.js';
 
 export interface CompareOptions extends Partial<Schedule> {
   /** The root folder of the checkout to compare this one with. It must already be built. */

@@ -1,12 +1,4 @@
-/** A limit on a metric's ratio of this checkout to the baseline checkout, as the median over the benchmark rounds. */
-export interface Budget {
-  readonly kind: 'at least' | 'at most';
-  readonly ratio: number;
-}
-
-export function isWithin(budget: Budget, ratio: number): boolean {
-  return budget.kind === 'at least' ? ratio >= budget.ratio : ratio <= budget.ratio;
-}
+import type { Budget } from '../harness/budget.js';
 
 /** One metric, measured in each round for this checkout and for the baseline checkout. */
 export interface Comparison {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { StoreClient, UndiciTransport } from '@toystore/contracts';
-import { randomProduct, withStore } from '../bench-store.js';
-import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
+import { interleavedRounds, type Schedule } from '../harness/interleaved-rounds.js';
+import { randomProduct, withStore } from '../store/bench-store.js';
 import { type Pair, startStoreOf } from './checkout.js';
 import { budgets, type Compared } from './comparison.js';
 

@@ -1,10 +1,10 @@
 import { copyFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
-import { lightGetLoad } from '../light-get-load.js';
-import { reportStep, steps } from '../progress.js';
-import { newFolder } from '../scratch-folder.js';
-import { startServer, type ServerProcess } from '../server-process.js';
+import { interleavedRounds, type Schedule } from '../harness/interleaved-rounds.js';
+import { lightGetLoad } from '../harness/light-get-load.js';
+import { reportStep, steps } from '../harness/progress.js';
+import { newFolder } from '../harness/scratch-folder.js';
+import { startServer, type ServerProcess } from '../harness/server-process.js';
 import type { Pair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
 

@@ -1,22 +1,22 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findFreeBasePort, type LocalStore } from '@toystore/lab';
-import { pidOf } from '../bench-store.js';
-import { killLeaderOnce } from '../failover.js';
-import { type LoadFigures, loadGet } from '../http-load.js';
-import { interleavedRounds, type Schedule, warmUpInTurns } from '../interleaved-rounds.js';
-import { whileOrdering } from '../order-load.js';
-import { measureOrderSeries, orderConditions } from '../order-rounds.js';
-import { storeService } from '../order-services.js';
-import { outageSeconds } from '../restart.js';
-import { newFolder } from '../scratch-folder.js';
-import { whileOpen } from '../while-open.js';
+import { killLeaderOnce } from '../failover/failover.js';
+import { type LoadFigures, loadGet } from '../harness/http-load.js';
+import { interleavedRounds, type Schedule, warmUpInTurns } from '../harness/interleaved-rounds.js';
+import { newFolder } from '../harness/scratch-folder.js';
+import { measureOrderSeries, orderConditions } from '../orders/order-rounds.js';
+import { storeService } from '../orders/order-services.js';
+import { pidOf } from '../store/bench-store.js';
+import { whileOrdering } from '../store/order-load.js';
 import { labMainOf, type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
 import { experiment } from './experiment.js';
 import { hits } from './hits.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
+import { outageSeconds } from './outage.js';
 import { shopping } from './shopping.js';
+import { whileOpen } from './while-open.js';
 
 export const measureNames = [
   'orders',
@@ -80,7 +80,7 @@ async function reads(checkouts: Pair<string>, schedule: Schedule): Promise<Compa
       await warmUpInTurns(stores, warmUpSeconds, read);
       return interleavedRounds(stores, schedule.rounds, (store) => read(store, seconds));
     },
-    // The same setting as in `bench cache`: request logging is not part of the comparison.
+    // Request logging is not part of the comparison.
     { LOG_LEVEL: 'warn' },
   );
   const sides = (figure: keyof LoadFigures): Sides => ({

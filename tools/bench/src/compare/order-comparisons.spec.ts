@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { OrderSeries } from '../order-rounds.js';
+import type { OrderSeries } from '../orders/order-rounds.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
 
 function seriesOf(service: string, perSecond: number, cpuMicros: Record<string, number>): OrderSeries {

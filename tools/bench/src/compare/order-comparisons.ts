@@ -1,6 +1,6 @@
-import { sum } from '../figures.js';
-import type { OrderRound, OrderSeries } from '../order-rounds.js';
-import { connectionsText, ratesOf, rolesIn, roundsOf } from '../orders-report.js';
+import { sum } from '../harness/figures.js';
+import type { OrderRound, OrderSeries } from '../orders/order-rounds.js';
+import { connectionsText, ratesOf, rolesIn, roundsOf } from '../orders/orders-report.js';
 import { budgets, type Comparison } from './comparison.js';
 
 export const sideNames = ['this checkout', 'the baseline'] as const;

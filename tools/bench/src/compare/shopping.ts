@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import type { LocalStore } from '@toystore/lab';
-import { benchProducts, randomProduct } from '../bench-store.js';
-import { interleavedRounds, type Schedule, warmUpInTurns } from '../interleaved-rounds.js';
-import { lightOrderLoad, orderRequest } from '../light-order-load.js';
+import { interleavedRounds, type Schedule, warmUpInTurns } from '../harness/interleaved-rounds.js';
+import { benchProducts, randomProduct } from '../store/bench-store.js';
+import { lightOrderLoad, orderRequest } from '../store/light-order-load.js';
 import { type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared } from './comparison.js';
 

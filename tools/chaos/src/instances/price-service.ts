@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { Controller, Get, Module, Param, Put, UseInterceptors, type ModuleMetadata } from '@nestjs/common';
+import { Controller, Get, Module, Param, Put, UseInterceptors } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Cached, CacheInterceptor, CoherentCache, CoherentCacheModule } from '@quorumkit/cache';
@@ -29,8 +29,8 @@ class ToysController {
   }
 }
 
-/** Runs the price service with the settings from `PriceFleet` and any additional controllers. */
-export async function servePrices(controllers: ModuleMetadata['controllers'] = []): Promise<void> {
+/** Runs the price service with the settings from `PriceFleet`. */
+export async function servePrices(): Promise<void> {
   const { ENGINE, OVERLAP, LOG_URL = '', DATABASE_URL = '', PORT = '' } = process.env;
   const group = LOG_URL === '' ? {} : { engine: ENGINE === 'etcd' ? etcd(LOG_URL) : postgres(LOG_URL) };
   const instances = acrossInstances({ overlap: OVERLAP !== 'false' });
@@ -40,7 +40,7 @@ export async function servePrices(controllers: ModuleMetadata['controllers'] = [
       ENGINE === 'none'
         ? [CoherentCacheModule.forRoot({ instances: 'one' })]
         : [LeaderModule.forRoot(group), CoherentCacheModule.forRoot({ instances })],
-    controllers: [ToysController, ...controllers],
+    controllers: [ToysController],
     providers: [{ provide: PriceTable, useValue: new PriceTable(DATABASE_URL) }],
   })
   class AppModule {}

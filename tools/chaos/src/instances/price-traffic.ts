@@ -18,7 +18,6 @@ export interface TrafficOptions {
  */
 export class PriceTraffic {
   readonly counts = { reads: 0, hits: 0, stale: 0, failedReads: 0, changes: 0, failedChanges: 0 };
-  readonly changeMs: number[] = [];
   firstStale: string | undefined;
   private readonly acknowledged = new Array<number>(toyCount).fill(0);
   private readonly connections: PriceConnection[] = [];
@@ -57,11 +56,9 @@ export class PriceTraffic {
     let lastReads: Promise<boolean>[] = [];
     for (let turn = writer; !this.isStopped; turn += 1) {
       const toy = Math.floor(Math.random() * toyCount);
-      const beganAt = performance.now();
       const response = await writing[turn % writing.length]?.request('PUT', `${path}/${toy}`);
       this.counts[response === undefined ? 'failedChanges' : 'changes'] += 1;
       if (response !== undefined) {
-        this.changeMs.push(performance.now() - beganAt);
         this.acknowledged[toy] = Math.max(this.acknowledged[toy] ?? 0, response.price);
         // Read the changed toy at every instance without awaiting the responses, so that a paused instance handles
         // these reads first when it resumes.

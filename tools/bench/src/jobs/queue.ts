@@ -1,0 +1,15 @@
+/** What the benchmarks need from a job queue. */
+export interface Queue {
+  /** Resolves when the run is stored. */
+  add(id: string, at: Date): Promise<unknown>;
+  /** Lets due runs start. */
+  release(): Promise<unknown>;
+  /** Stops further runs from starting. */
+  hold(): Promise<unknown>;
+}
+
+export const concurrency = 10;
+
+export const peerVersions = { 'pg-boss': '10.4.2', 'graphile-worker': '0.17.3' } as const;
+
+export type Peer = keyof typeof peerVersions;
