@@ -11,7 +11,7 @@ import type { FillFacts, StoreVerdict } from './coherence-rules.js';
 import { coverageOf } from './coverage.js';
 import { attemptsMax, type FillTicket } from './fill-ticket.js';
 import { raiseFloor } from './floors.js';
-import { remove, removeDependents, store } from './held-entries.js';
+import { remove, removeDependents, removeEach, store } from './held-entries.js';
 import { invariant } from './invariant.js';
 import { baseTargetOf } from './key-spelling.js';
 import { leaseInForce, sessionOf } from './lease.js';
@@ -246,12 +246,12 @@ export function invalidate<V>(cache: CoherentCacheState<V>, given: CacheKey, ver
 export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, olderThan?: Version): boolean {
   const key = canonicalKey(given);
   const coverage = coverageOf(cache, key);
-  let held = false;
-  for (const covered of coverage.held) {
+  const isOutdated = (covered: CacheKey): boolean => {
+    if (olderThan === undefined) return true;
     const entry = heldUnder(cache, covered);
-    if (entry === undefined) continue;
-    if (olderThan === undefined || compareVersions(entry.version, olderThan) < 0) held = remove(cache, covered);
-  }
+    return entry !== undefined && compareVersions(entry.version, olderThan) < 0;
+  };
+  let held = removeEach(cache, coverage.held.filter(isOutdated)) > 0;
   held = removeDependents(cache, key) > 0 || held;
   noteChange(cache.changes, key);
   for (const loading of coverage.loading) {

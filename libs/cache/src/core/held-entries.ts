@@ -32,6 +32,37 @@ export function remove<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean 
   return slotsOf(cache, entry).delete(key);
 }
 
+/**
+ * Removes the entries of the keys, and returns their number. An index set that loses all its keys is cleared in one step,
+ * because deleting from a large set misses the processor's cache for each key.
+ */
+export function removeEach<V>(cache: CoherentCacheState<V>, keys: Iterable<CacheKey>): number {
+  const losses = new Map<Set<CacheKey>, { index: Index; target: CacheKey; lost: CacheKey[] }>();
+  let count = 0;
+  for (const key of keys) {
+    const entry = heldUnder(cache, key);
+    if (entry === undefined) continue;
+    count += 1;
+    slotsOf(cache, entry).delete(key);
+    removeVariant(cache.heldVariants, key);
+    cache.bytes[entry.scope] -= entry.bytes ?? 0;
+    forEachTarget(cache, key, entry, (index, target) => {
+      const indexed = index.get(target);
+      if (indexed === undefined) return;
+      const lost = losses.get(indexed)?.lost;
+      if (lost === undefined) losses.set(indexed, { index, target, lost: [key] });
+      // An entry visits a target twice if it has two sources in one collection.
+      else if (lost.at(-1) !== key) lost.push(key);
+    });
+  }
+  for (const [indexed, { index, target, lost }] of losses) {
+    if (lost.length === indexed.size && [...indexed].every((key, at) => key === lost[at])) indexed.clear();
+    else for (const key of lost) indexed.delete(key);
+    if (indexed.size === 0) index.delete(target);
+  }
+  return count;
+}
+
 /** Adds groups to an entry that has its own list of them, whether it is still held or not. */
 export function addGroups<V>(
   cache: CoherentCacheState<V>,
@@ -52,9 +83,7 @@ export function addGroups<V>(
 export function removeDependents<V>(cache: CoherentCacheState<V>, key: CacheKey): number {
   recordChange(cache, key);
   if (cache.dependents.size === 0) return 0;
-  const outdated = [...(cache.dependents.get(baseTargetOf(key)) ?? [])];
-  for (const dependent of outdated) remove(cache, dependent);
-  return outdated.length;
+  return removeEach(cache, cache.dependents.get(baseTargetOf(key)) ?? []);
 }
 
 export function removeAll<V>(cache: CoherentCacheState<V>): void {

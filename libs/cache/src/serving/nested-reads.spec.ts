@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 
 import { inOneProcess, request } from '../../test/caches-in-memory.js';
 import { createGate } from '../testing/gate.js';
@@ -14,6 +14,32 @@ describe('an entry that is built from other keys', () => {
 
     expect([cache.invalidate('prices/fox'), cache.invalidate('prices/tux')]).toEqual(['unchanged', 'dropped']);
     expect(cache.runtime.state.dependents.size).toBe(0);
+  });
+
+  it.each(['prices/tux', 'groups/sale'])('leaves the indexes in one step when %s invalidates many', async (key) => {
+    const cache = start();
+    const price = (name: string) => cache.wrap(`prices/${name}`, () => 1);
+    const load = async () => (await price('tux')) + (await price('fox'));
+    for (let number = 0; number < 50; number++) await cache.wrap(`pages/${number}`, load, { groups: ['sale'] });
+    const indexed = [...cache.runtime.state.members.values(), ...cache.runtime.state.dependents.values()];
+    const deletions = indexed.filter(({ size }) => size === 50).map((keys) => jest.spyOn(keys, 'delete'));
+
+    await cache.mutate(key, () => undefined);
+
+    expect(deletions.map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0, 0, 0]);
+    expect([cache.runtime.state.dependents.size, [...cache.runtime.state.members.keys()]]).toEqual([0, ['prices/']]);
+  });
+
+  it('still follows its key after the other dependents of that key have been invalidated', async () => {
+    const cache = start();
+    const price = (name: string) => cache.wrap(`prices/${name}`, () => 1);
+    await cache.wrap('pages/both', async () => (await price('tux')) + (await price('fox')));
+    await cache.wrap('pages/fox', () => price('fox'));
+
+    await cache.mutate('prices/tux', () => undefined);
+    await cache.mutate('prices/', () => undefined);
+
+    expect(await cache.wrap('pages/fox', () => 2)).toBe(2);
   });
 
   it('belongs to the groups of an inner load whose error it has caught', async () => {
