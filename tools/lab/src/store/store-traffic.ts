@@ -3,7 +3,7 @@ import { messageOf } from '../lab-error.js';
 import { leaderStatus } from '../observation/observe-service.js';
 import type { ServicePeer, ServicePeers } from '../observation/service-peers.js';
 import type { Supervisor } from '../supervision/supervisor.js';
-import { listOrders } from '../verification/take-snapshot.js';
+import { listOrders } from '../verification/list-orders.js';
 import type { AcknowledgedOrder } from '../verification/acknowledged-orders.js';
 import { type ListedOrders, RunningCheck, finalCheck } from '../verification/check-orders.js';
 import type { VerifyReport } from '../verification/verify-report.js';

@@ -51,7 +51,9 @@ export function agreementViolations(replicas: readonly ReplicaSnapshot[]): reado
  */
 function firstDifferenceIn(field: ComputedField, replica: ReplicaSnapshot, other: ReplicaSnapshot): string | undefined {
   const format = (value: unknown): string => (field === 'cost' ? Number(value).toFixed(2) : String(value));
-  for (const [offset, { number, [field]: own }] of replica.orders.entries()) {
+  for (const [offset, order] of replica.orders.entries()) {
+    if (order === other.orders[offset]) continue;
+    const { number, [field]: own } = order;
     const theirs = other.orders[offset]?.[field];
     if (own !== undefined && theirs !== undefined && own !== theirs)
       return `Its order ${number} has a ${field} of ${format(own)}, but ${other.audit.replica} lists ${format(theirs)}.`;
@@ -63,6 +65,8 @@ function firstDifference(left: readonly OrderView[], right: readonly OrderView[]
   const length = Math.max(left.length, right.length);
   for (let offset = 0; offset < length; offset += 1) {
     const [one, other] = [left[offset], right[offset]];
+    // Replicas share the objects of the pages that they list alike.
+    if (one === other) continue;
     if (!one || !other || one.number !== other.number || !isSameContent(one, other)) return offset;
   }
   return undefined;

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { CatalogClient, OrderClient, type OrderAudit, type OrderView } from '@toystore/contracts';
 import { MemoryTransport, type PeerAnswer, type ScriptedPeer } from '@toystore/contracts/testing';
 import type { ServicePeer } from '../observation/service-peers.js';
@@ -48,6 +48,7 @@ function auditOf(replica: string, orders: readonly OrderView[], over: Partial<Or
 function replica(name: string, orders: readonly OrderView[], over: Partial<OrderAudit> = {}): ServicePeer {
   return peerOf(name, ({ path }) => {
     if (path === '/audit') return json(auditOf(name, orders, over));
+    if (!path.startsWith('/orders')) return json({});
     const after = Number(new URL(path, 'http://store').searchParams.get('after'));
     const rest = orders.filter(({ number }) => number > after);
     return json({ orders: rest.slice(0, 2), commitIndex: 9, appliedIndex: 9, more: rest.length > 2 });
@@ -71,18 +72,25 @@ describe('takeSnapshot, which reads the state of all toy store services once the
     expect(snapshot).toMatchObject({ kind: 'at-rest', replicas: [{ orders: placed }, { orders: placed }] });
   });
 
-  it('keeps one object for an order that the replicas list alike, and their own objects where they differ', async () => {
+  it('parses a page that the replicas list alike once, and keeps their own orders where they differ', async () => {
     const dated = placed.map((order) => ({ ...order, time: '2027-01-04T02:31:00Z' }));
-    const differing = [dated[0], placed[1], { ...dated[2], time: '2027-01-04T02:32:00Z' }] as OrderView[];
+    const laterTime = [dated[0], dated[1], { ...dated[2], time: '2027-01-04T02:32:00Z' }] as OrderView[];
+    const missingTime = [dated[0], placed[1], dated[2]] as OrderView[];
+    const parse = jest.spyOn(JSON, 'parse');
 
     const snapshot = await takeSnapshot({
       catalog: catalog(3),
-      replicas: [replica('order-1', dated), replica('order-2', differing)],
+      replicas: [replica('order-1', dated), replica('order-2', laterTime), replica('order-3', missingTime)],
     });
 
-    const [one, other] = snapshot.kind === 'at-rest' ? snapshot.replicas.map(({ orders }) => orders) : [];
-    expect([one, other]).toEqual([dated, differing]);
-    expect(other?.[0]).toBe(one?.[0]);
+    const parsedPages = parse.mock.calls.filter(([text]) => String(text).includes('"more"'));
+    parse.mockRestore();
+    const [first, second, third] = snapshot.kind === 'at-rest' ? snapshot.replicas.map(({ orders }) => orders) : [];
+    expect([first, second, third]).toEqual([dated, laterTime, missingTime]);
+    expect(second?.[0]).toBe(first?.[0]);
+    expect(third?.[2]).toBe(first?.[2]);
+    // Each replica sends two pages, and four of the six are distinct.
+    expect(parsedPages).toHaveLength(4);
   });
 
   it('reports the store as busy while an order is still in progress', async () => {

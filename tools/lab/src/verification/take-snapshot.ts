@@ -1,10 +1,10 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { CatalogAudit, OrderAudit, OrderView } from '@toystore/contracts';
+import type { CatalogAudit, OrderAudit, OrdersPage } from '@toystore/contracts';
 import { messageOf } from '../lab-error.js';
 import { lacksFiles } from '../observation/lost-files.js';
 import type { ServicePeer } from '../observation/service-peers.js';
 import { isUnchanged, whyNotIdle, whyUnrecorded } from './idle-check.js';
 import { type CatalogCopy, leadingCopy, whyCopiesDiffer } from './catalog-copies.js';
+import { listOrders } from './list-orders.js';
 import type { StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
 
 const deadlineMs = 5_000;
@@ -66,10 +66,10 @@ async function readStates(members: StoreMembers): Promise<StoreSnapshot> {
   const catalog = copies === undefined ? await querySoleCatalog() : leadingCopy(copies)?.audit;
   if (reasons.length > 0 || catalog === undefined) return { kind: 'at-work', reasons, catalog, audits, unchecked };
 
-  const shared: OrderView[] = [];
+  const pages = new Map<string, OrdersPage>();
   const replicas = await queryReplicas(async (peer) => ({
     audit: await auditReplica(peer),
-    orders: await listOrders(peer, -1, shared),
+    orders: await listOrders(peer, -1, pages),
   }));
   const after = await queryReplicas(auditReplica);
   if (reasons.length === 0 && !isUnchanged(audits, after))
@@ -95,30 +95,4 @@ async function auditCopy({ catalog }: ServicePeer): Promise<CatalogAudit> {
   const response = await catalog.auditCopy({ deadlineMs });
   if (response.kind === 'audit') return response.audit;
   throw new Error(response.detail);
-}
-
-/**
- * The orders of one replica, page by page: all, or those with a number greater than `after`.
- *
- * @param shared the first order that any replica listed at each position. It replaces an equal one, because three
- *   copies of ten million orders exceed the default heap.
- */
-export async function listOrders(
-  { orders }: ServicePeer,
-  after = -1,
-  shared: OrderView[] = [],
-): Promise<readonly OrderView[]> {
-  const all: OrderView[] = [];
-  for (;;) {
-    const response = await orders.ordersAfter(all.at(-1)?.number ?? after, { deadlineMs });
-    if (response.kind !== 'page')
-      throw new Error(
-        response.kind === 'unavailable' ? response.detail : 'it lists orders only while it is the leader',
-      );
-    for (const order of response.page.orders) {
-      const first = (shared[all.length] ??= order);
-      all.push(isDeepStrictEqual(first, order) ? first : order);
-    }
-    if (!response.page.more || response.page.orders.length === 0) return all;
-  }
 }
