@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { type OrderPlaced, UndiciTransport } from '@toystore/contracts';
 import { type LocalStore, startStore, type VerifyReport } from '@toystore/lab';
@@ -103,6 +105,21 @@ describe('a store that is exported and imported', () => {
     },
     240_000,
   );
+
+  it('has the orders of each replica read once by the import command', async () => {
+    const dataDir = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
+    ending.push(() => rm(dataDir, { recursive: true, force: true }));
+    const lab = fileURLToPath(new URL('../../../tools/lab/dist/main.js', import.meta.url));
+    const args = [lab, 'import', firstExport, '--data-dir', dataDir, '--json'];
+
+    const { stdout } = await promisify(execFile)(process.execPath, args, {
+      env: { ...process.env, LOG_LEVEL: 'debug' },
+    });
+
+    const log = await readFile(join(dataDir, 'order-1', 'service.log'), 'utf8');
+    expect(JSON.parse(stdout)).toMatchObject({ orders: 32 });
+    expect(log.match(/"\/orders[?"]/g)).toHaveLength(1);
+  }, 240_000);
 
   it('is backed up under load without a failed request, and the backup has every order acknowledged before it', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-backup-'));

@@ -72,22 +72,20 @@ async function importInto(
   { file, catalogs }: LocalImport,
   engine: Readonly<Record<string, string>>,
 ): Promise<ImportReport> {
+  let figures = { orders: 0, products: 0 };
   const store = await startStore({
     port: 'free',
     dataDir,
     importFrom: file,
+    onImported: ({ orders, products }) => {
+      figures = { orders, products: products.filter(({ removed }) => !removed).length };
+    },
     // Nothing is restocked during the verification. RESTOCK=off would do that too, but the catalog would store it.
     env: { ...storeSettings(process.env, typedPath), RESTOCK_INTERVAL_MS: '24h', ...engine },
     ...(catalogs !== undefined && { catalogs }),
   });
   try {
-    const { orders, products } = await store.verify();
-    return {
-      dataDir,
-      orders,
-      products: products.filter(({ removed }) => !removed).length,
-      ...(await recordedSettings(dataDir)),
-    };
+    return { dataDir, ...figures, ...(await recordedSettings(dataDir)) };
   } finally {
     await store.stop();
   }

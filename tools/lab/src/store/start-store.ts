@@ -33,6 +33,7 @@ import {
   type StoreHosts,
 } from '../topology/store-topology.js';
 import { storeLinks } from '../topology/store-links.js';
+import type { VerifyReport } from '../verification/verify-report.js';
 import { catalogsIn, requireCatalogs } from './catalog-count.js';
 import { requireUnchangedEngine } from './unchanged-engine.js';
 import { LocalStore } from './local-store.js';
@@ -73,6 +74,8 @@ export interface StartStoreOptions {
    * resolves. The folder must not already contain a store.
    */
   readonly importFrom?: string;
+  /** Called with the report of that verification, if it has passed. */
+  readonly onImported?: (report: VerifyReport) => void;
   /** How long all processes together may take to become ready, in ms. Default 120000. */
   readonly readyLimitMs?: number;
   /** Called for every process that exits without having been stopped by the lab. */
@@ -221,7 +224,9 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
     else for (const missing of await supervisor.waitUntilOpen(limit)) options.onMissing(missing);
     if (imported !== undefined) {
       const stored = { ...imported.settings, ...chosenSettingsIn(settingsIn(settings)) };
-      finishImport(dataDir, { ...imported, settings: stored }, await store.verify());
+      const report = await store.verify();
+      finishImport(dataDir, { ...imported, settings: stored }, report);
+      options.onImported?.(report);
     }
   } catch (error) {
     await store.stop({ graceMs: 2_000 });
