@@ -21,7 +21,9 @@ const excludedBackupRoles = `WITH tables AS (
       WHERE defaclobjtype = 'r' AND defaclnamespace IN (0, to_regnamespace('public')::oid)
         AND privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE')
   )
-  SELECT string_agg(quote_ident(rolname), ', ' ORDER BY rolname) AS roles, ${existingRelations} AS relations FROM pg_roles r
+  SELECT string_agg(quote_ident(rolname), ', ' ORDER BY rolname) AS roles, ${existingRelations} AS relations,
+      EXISTS (SELECT FROM tables WHERE is_application AND relnamespace = to_regnamespace(quote_ident($1))) AS "isShared"
+    FROM pg_roles r
     WHERE rolcanlogin AND rolname NOT IN (current_user, session_user)
       AND has_database_privilege(r.oid, current_database(), 'CONNECT')
       AND EXISTS (SELECT FROM tables t WHERE is_own AND NOT ${mayRead})
@@ -40,13 +42,19 @@ export async function backupWarningOf(
   { isNew }: { readonly isNew: boolean },
 ): Promise<string | undefined> {
   try {
-    const { rows } = await queries.query<{ readonly roles: string | null; readonly relations: string[] }>(
-      excludedBackupRoles,
-      [schema, relationNames, isNew],
-    );
-    const { roles, relations = [] } = rows[0] ?? {};
+    const { rows } = await queries.query<{
+      readonly roles: string | null;
+      readonly relations: string[];
+      readonly isShared: boolean;
+    }>(excludedBackupRoles, [schema, relationNames, isNew]);
+    const { roles, relations = [], isShared } = rows[0] ?? {};
     if (!roles) return undefined;
-    return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; GRANT SELECT ON ${listOf(schema, relations)} TO ${roles}`;
+    // The inbox may be created between this warning and the grant.
+    const objects = isShared
+      ? [listOf(schema, relations)]
+      : ['TABLES', 'SEQUENCES'].map((kind) => `ALL ${kind} IN SCHEMA ${quoted(schema)}`);
+    const grants = objects.map((each) => `GRANT SELECT ON ${each} TO ${roles}`).join('; ');
+    return `${roles} cannot read the group's tables, so pg_dump fails for such a role. Nothing was granted. If it makes backups, run: GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${roles}; ${grants}`;
   } catch (error) {
     return `could not check whether the roles that run pg_dump may read the group's tables: ${messageOf(error)}`;
   }

@@ -6,11 +6,12 @@ import { creationLock, type OpeningOptions } from './log-opening.js';
 import { inboxSequenceName, type PostgresTables, qualified, quoted } from './postgres-tables.js';
 import { serverId } from './server-settings.js';
 import type { SharedConnections } from './shared-connections.js';
+import { insufficientPrivilege } from './table-privileges.js';
 
 const columns = `name text, position bigint GENERATED ALWAYS AS IDENTITY, record bytea NOT NULL, PRIMARY KEY (name, position)`;
 const rowsPerRead = 64;
 /** The error codes of a missing table, a missing schema and a missing privilege. */
-const inaccessible = '42P01|3F000|42501';
+const inaccessible = `42P01|3F000|${insufficientPrivilege}`;
 const notNullViolation = '23502';
 
 interface Survey {
@@ -46,7 +47,7 @@ export class PostgresInbox implements Inbox {
     const [exists, role] = [survey.isUsable === false, quoted(survey.role)];
     throw new InboxUnavailableError(
       `The role ${role} may not ${exists ? 'use' : 'create'} the table ${tables.inbox}. As a database administrator, run: ` +
-        `${exists ? '' : `CREATE TABLE ${tables.inbox} (${columns}); `}GRANT SELECT, INSERT, DELETE ON ${tables.inbox} TO ${role}`,
+        (exists ? `GRANT SELECT, INSERT, DELETE ON ${tables.inbox} TO ${role}` : creationOf(tables)),
       exists,
     );
   }
@@ -59,12 +60,16 @@ export class PostgresInbox implements Inbox {
       text: `INSERT INTO ${inbox} (name, record)
         VALUES ((SELECT $1::text WHERE ${serverId} = $2 AND current_database() = $3), decode($4, 'base64'))`,
       values: [options.group, shared.primary.started as string, this.database, Buffer.from(record).toString('base64')],
-      // Each ORM has the code in another property, or only in its message.
-      problemOf: (error) =>
-        new RegExp(`\\b(${inaccessible}|${notNullViolation})\\b`).test(inspect(error))
-          ? `The transaction must be in the group's own database (${options.address.name}), and its role needs ` +
-            `USAGE on the schema ${quoted(schema)} and INSERT on ${inbox}. If that server was just replaced, repeat the transaction`
-          : undefined,
+      problemOf: (error) => {
+        // Each ORM has the code in another property, or only in its message.
+        const code = new RegExp(`\\b(${inaccessible}|${notNullViolation})\\b`).exec(inspect(error))?.[0];
+        if (code === insufficientPrivilege)
+          return `The transaction's role needs USAGE on the schema ${quoted(schema)}, and INSERT on ${inbox}`;
+        return (
+          code &&
+          `The transaction must be in the group's own database (${options.address.name}). If that server was just replaced, repeat the transaction`
+        );
+      },
     };
   }
 
@@ -122,7 +127,7 @@ function creationOf({ schema, log, inbox }: PostgresTables): string {
       CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role
     FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
     WHERE oid IN (${names.map((name) => `${literal(name)}::regclass`).join(', ')})`;
-  return `DO ${literal(`DECLARE access record; BEGIN
+  return `DO $inbox$ DECLARE access record; BEGIN
     PERFORM pg_advisory_xact_lock(${creationLock});
     CREATE TABLE ${inbox} (${columns});
     FOR access IN ${accessTo(inbox, sequence)} AND grantee <> relowner LOOP
@@ -132,9 +137,9 @@ function creationOf({ schema, log, inbox }: PostgresTables): string {
       EXECUTE 'GRANT ' || access.kind || ${literal(` ON ${inbox} TO `)} || access.role;
       IF access.kind = 'SELECT' THEN EXECUTE ${literal(`GRANT SELECT ON ${sequence} TO `)} || access.role; END IF;
     END LOOP;
-  EXCEPTION WHEN duplicate_table THEN NULL; END`)}`;
+  EXCEPTION WHEN duplicate_table THEN NULL; END $inbox$`.replaceAll(/\n */g, ' ');
 }
 
 function literal(text: string): string {
-  return `E'${text.replace(/['\\]/g, '\\$&')}'`;
+  return `'${text.replaceAll("'", "''")}'`;
 }

@@ -3,7 +3,7 @@ import { isDatabaseError } from './installed-pg.js';
 import { qualified, quoted, relationNames, type TableName, tableNames } from './postgres-tables.js';
 import { publicSchema } from './schema-survey.js';
 
-const insufficientPrivilege = '42501';
+export const insufficientPrivilege = '42501';
 /** The grantee of an `aclexplode` row as `REVOKE` expects it. */
 const granteeName = `CASE access.grantee WHEN 0 THEN 'PUBLIC' ELSE access.grantee::regrole::text END`;
 /** Those of the relations `$2` that exist in the schema `$1`, in the same order. */

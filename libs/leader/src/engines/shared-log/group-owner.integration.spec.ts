@@ -168,7 +168,7 @@ function recorded(text: string): Promise<unknown> {
     const refused = await until('one is refused', () => both.find(({ errors }) => errors.length > 0));
     await both.find((each) => each !== refused)?.leads();
     const call = refused.jobs.schedule(refused === both[0] ? 'invoices' : 'digest', { id: 'a', at: new Date() });
-    await expect(call).rejects.toMatchObject({ code: 'NO_LEADER' });
+    await expect(call).rejects.toThrow(/belongs to the package.*name: '/);
     expect(refused.errors).toEqual([expect.stringMatching(/neither leads nor schedules.*name: '/s)]);
     expect(refused.election.state().role).not.toBe('leader');
   });

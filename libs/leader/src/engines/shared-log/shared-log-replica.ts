@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine, ServerSlowness } from '../../group/runtime/group-engine.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
+import { messageOf } from '../../log-store/errors.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
 import type { GroupCensus } from './group-census.js';
 import { type GroupOwner, OtherApplicationError } from './group-owner.js';
@@ -68,6 +69,8 @@ export class SharedLogReplica implements GroupEngine {
   /** The position and record of the last log append that `readEnd` has found. */
   private end: { readonly slot: number; readonly record?: LogRecord } = genesis;
   private readonly health = new ServerHealth((problem) => this.host?.observer.serverHealth?.(problem));
+  /** Set while this process is kept out of the group, which belongs to another application. */
+  refusal: Error | undefined;
 
   constructor(
     private readonly settings: SharedLogMemberSettings,
@@ -111,7 +114,7 @@ export class SharedLogReplica implements GroupEngine {
 
   get serverProblem(): string | undefined {
     const { problem } = this.health;
-    if (problem === undefined) return this.settings.census?.problem;
+    if (problem === undefined) return this.refusal?.message ?? this.settings.census?.problem;
     return `${this.settings.engine.server} is unavailable to this group (${problem})`;
   }
 
@@ -223,6 +226,7 @@ export class SharedLogReplica implements GroupEngine {
       if (accepted !== undefined && this.end.record !== undefined)
         rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
       await settings.owner?.admit(this.end.record?.by, settings);
+      this.refusal = undefined;
       health.responded('read', undefined, clock.now());
       if (this.log.created !== undefined) host.observer.tablesCreated?.(this.log.created);
       for (const message of this.log.advice ?? []) host.observer.serverAdvice?.(message);
@@ -237,9 +241,9 @@ export class SharedLogReplica implements GroupEngine {
         await Promise.all([settings.owner?.close(), this.log.close()]);
         throw error;
       }
-      if (isRefused && health.problem !== error.message)
-        host.observer.problem?.('this process neither leads nor schedules', error);
-      health.responded('read', error instanceof Error ? error.message : String(error), clock.now());
+      health.responded('read', isRefused ? undefined : messageOf(error), clock.now());
+      if (isRefused && !this.refusal) host.observer.problem?.('this process neither leads nor schedules', error);
+      if (isRefused) this.refusal = error;
       return false;
     }
   }

@@ -14,7 +14,7 @@ interface Common {
   readonly group?: string | undefined;
   /**
    * An [open transaction](docs/leader/managing-jobs.md#scheduling-in-a-transaction) in the group's PostgreSQL database.
-   * The change takes effect if, and only if, that transaction commits.
+   * The request is made when that transaction commits, and never if it rolls back.
    */
   readonly transaction?: JobTransaction | undefined;
 }

@@ -268,6 +268,37 @@ function stopPolling(): void {
     expect(await settled()).toEqual(['ada']);
   });
 
+  it("lets the database's owner make backups after the advised SQL has run, whoever has created the table", async () => {
+    await clientOf(server.url, 'CREATE ROLE owner LOGIN', 'CREATE ROLE creator LOGIN', 'CREATE ROLE writer LOGIN');
+    const url = await newDatabase('OWNER owner');
+    const admin = await clientOf(url, 'CREATE SCHEMA quorumkit AUTHORIZATION creator');
+    const backup = await clientOf(asRole(url, 'owner'));
+    const dump = () => backup.query('SELECT FROM quorumkit.quorumkit_inbox, quorumkit.quorumkit_inbox_position_seq');
+    const creator = await start(asRole(url, 'creator'));
+    await creator.jobs.unschedule('mail', 'ada', { transaction: admin });
+    await creator.stop();
+
+    await admin.query(/backups, run: (.*)/.exec(creator.lines.join('\n'))?.[1] ?? 'no advice');
+    await dump();
+    await admin.query(`DROP TABLE quorumkit.quorumkit_inbox;
+      GRANT USAGE ON SCHEMA quorumkit TO writer; GRANT ALL ON ALL TABLES IN SCHEMA quorumkit TO writer`);
+    const { jobs } = await start(asRole(url, 'writer'));
+    const message = await jobs.unschedule('mail', 'ada', { transaction: admin }).catch(String);
+    await admin.query(/run: (.*)\. Nothing was changed/.exec(String(message))?.[1] ?? 'no advice');
+
+    await expect(dump()).resolves.toBeDefined();
+    await expect(jobs.unschedule('mail', 'ada', { transaction: backup })).rejects.toThrow("transaction's role needs");
+  });
+
+  it('rejects other data for a run that has started before it writes', async () => {
+    const url = await newDatabase();
+    const [{ jobs, runs }, transaction, at] = [await start(url), await clientOf(url), now()];
+    await jobs.schedule('mail', { id: 'ada', at, data: 1, transaction });
+    await until('the run', () => runs.length > 0);
+
+    await expect(jobs.schedule('mail', { id: 'ada', at, data: 2, transaction })).rejects.toThrow('already started');
+  });
+
   it("gives the table the privileges of the log's table instead of the default ones", async () => {
     const url = await newDatabase();
     await (await start(url)).stop();

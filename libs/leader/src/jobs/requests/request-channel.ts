@@ -13,6 +13,8 @@ export interface RequestChannel {
   readonly stored?: RequestSource;
   /** Only a channel on PostgreSQL has it. */
   readonly inbox?: RequestInbox | undefined;
+  /** Why this process may send no request, however long it waits. */
+  readonly refusal?: Error | undefined;
   deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
   /** Returns the job records as they will be after every request that was delivered before the call. */
   expectedJobs(deadline: number): Promise<ExpectedJobs>;

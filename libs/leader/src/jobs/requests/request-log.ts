@@ -129,6 +129,10 @@ export class RequestLog implements RequestChannel, RequestSource {
     }
   }
 
+  get refusal(): Error | undefined {
+    return this.server.refusal;
+  }
+
   expectedJobs(deadline: number): Promise<ExpectedJobs> {
     return this.forecast.refresh(deadline);
   }

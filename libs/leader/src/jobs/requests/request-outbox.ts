@@ -84,6 +84,7 @@ export class RequestOutbox {
 
   /** Checks the job here, because a stored request may be acknowledged before a leader sees it. */
   private checkedCallerOf(request: JobRequest): JobCaller {
+    if (this.destination.refusal) throw this.destination.refusal;
     const caller = request.caller ?? this.callerOf(request);
     const isHandler = caller.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });

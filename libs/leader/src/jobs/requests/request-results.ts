@@ -25,6 +25,8 @@ export interface ServerLog {
   readonly vacantSince: number | undefined;
   /** Whether this process is an observer (not a member) and does not know the last leader's shared secret. */
   readonly hasOtherSecret: boolean;
+  /** Set if the group belongs to another application. */
+  readonly refusal: Error | undefined;
   /** Queries the last log index. Every write that was acknowledged before the call is at or before it. */
   readEnd(): Promise<number>;
 }
