@@ -112,6 +112,8 @@ export interface SharedLog {
    * read if a failover of the server later rolled that write back.
    */
   read(from: number, slotsMax: number): Promise<readonly Slot[]>;
+  /** @internal A `read` that returns fewer bytes than this, and fewer slots than it may, has reached the log's end. */
+  readonly fullReadBytes?: number;
   /**
    * @internal Makes an empty read, so that the caller can time it. It calls `sent` when the read no longer waits for
    * this process's commits. Without this method, callers use `read`.

@@ -5,7 +5,7 @@ import type { Queries } from './server-settings.js';
 
 /** The `NOTIFY` channel that announces durable appends. A payload names a log and its last durable position. */
 const durableChannel = 'quorumkit_kept';
-/** Appends within this many ms are announced in a single `NOTIFY`. */
+/** The minimum interval between announcements in ms. The appends in between share the next one. */
 const notifyEveryMs = 5;
 /** The poll interval in ms right after a request or report, when a caller is likely to wait for a result. */
 const pollMsMin = 15;
@@ -36,6 +36,9 @@ export class AppendNotifications {
   /** The open logs, each with the last position that a poll has seen. */
   private readonly logs = new Map<NotifiedLog, number>();
   private readonly unannounced = new Set<NotifiedLog>();
+  /** The side logs to which this process has appended while it was their reader. */
+  private readonly withheld = new WeakSet<NotifiedLog>();
+  private announcedAt = -Infinity;
   private lastAnnouncement: Promise<unknown> = Promise.resolve();
   private activeAt = -Infinity;
   private timer: NodeJS.Timeout | undefined;
@@ -83,17 +86,30 @@ export class AppendNotifications {
   /** `NOTIFY` never runs in an append's transaction, where it would hold a server-wide lock during the commit. */
   announce(log: NotifiedLog): void {
     if (isSideLog(log)) this.expectAppends();
+    // Only the leader follows a side log, and it wakes its own reader with `SideLog.grew`.
+    if (isSideLog(log) && log.wakes.size > 0) return void this.withheld.add(log);
     // Behind a pooler, only members with a direct connection would receive it, so an idle group saves the statement.
     if (this.server.isPooled() && performance.now() > this.activeAt + awaitedMs) return;
-    if (this.unannounced.has(log)) return;
+    if (this.unannounced.size === 0) {
+      const delayMs = this.announcedAt + notifyEveryMs - performance.now();
+      this.lastAnnouncement = (delayMs > 0 ? sleep(delayMs) : Promise.resolve()).then(() => this.notifyAll());
+    }
     this.unannounced.add(log);
-    // A notification is only a hint, so it need not be durable and may fail. A member that misses it polls the log.
+  }
+
+  /** Announces the appends that this process meant to read itself, because another may already have been the leader. */
+  unfollowed(log: NotifiedLog): void {
+    if (this.withheld.delete(log)) this.announce(log);
+  }
+
+  /** A notification is only a hint, so it need not be durable and may fail. A member that misses it polls the log. */
+  private notifyAll(): Promise<unknown> {
     const text = `SELECT pg_notify($1, $2), set_config('synchronous_commit', 'off', true)`;
-    const sending = sleep(notifyEveryMs).then(() => {
-      this.unannounced.delete(log);
-      return this.server.query(text, [durableChannel, `${prefixOf(log)}${log.durable.newest}`]);
-    });
-    this.lastAnnouncement = Promise.allSettled([sending]);
+    const logs = [...this.unannounced];
+    this.unannounced.clear();
+    this.announcedAt = performance.now();
+    const payloads = logs.map((log) => `${prefixOf(log)}${log.durable.newest}`);
+    return Promise.allSettled(payloads.map((payload) => this.server.query(text, [durableChannel, payload])));
   }
 
   private get followed(): readonly NotifiedLog[] {

@@ -25,7 +25,7 @@ import { adviceOn, type OpeningOptions, openLog, splitLogOf } from './log-openin
 import { hadNoEffect } from './postgres-connection.js';
 import { PostgresInbox } from './postgres-inbox.js';
 import { holdPresence, pollPresence } from './postgres-presence.js';
-import { PostgresSlots } from './postgres-slots.js';
+import { PostgresSlots, responseBytes } from './postgres-slots.js';
 import { PostgresSnapshots } from './postgres-snapshots.js';
 import { PostgresTables } from './postgres-tables.js';
 import { ownSchema } from './schema-survey.js';
@@ -50,6 +50,7 @@ export class PostgresLog implements SharedLog {
   created: string | undefined;
   /** Notifications are lost only if their sender dies, because a new connection wakes all followers. */
   readonly pollMs = 10_000;
+  readonly fullReadBytes = responseBytes;
   readonly inbox: Inbox;
   private readonly connections: LogConnections;
   private readonly wakes = new Set<() => void>();
@@ -187,7 +188,10 @@ export class PostgresLog implements SharedLog {
   follow(wake: () => void): () => void {
     this.wakes.add(wake);
     this.shared.notifications.expectAppends();
-    return () => this.wakes.delete(wake);
+    return () => {
+      this.wakes.delete(wake);
+      this.shared.notifications.unfollowed(this.notified);
+    };
   }
 
   holdPresence(changed: (presence: Presence | undefined) => void): Promise<void> {

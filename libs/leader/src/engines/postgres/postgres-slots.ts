@@ -17,7 +17,7 @@ interface SlotRow {
  * The approximate size limit of one response. In Base64, that much data can cross a 3 Mbit/s link within the default
  * `callMs`.
  */
-const responseBytes = 256 * 1024;
+export const responseBytes = 256 * 1024;
 const deleteBatchSize = 1024;
 
 /** Reads a group's committed log slots (batches of entries) in order, and removes those that a snapshot covers. */

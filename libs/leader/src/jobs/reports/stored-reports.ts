@@ -41,6 +41,7 @@ export class StoredReports implements ReportChannel {
         if (slot === 'refused') continue;
         if (slot > retainedSlots && slot % trimEverySlots === 0) await log.trim(slot - retainedSlots);
         this.lastSent = { slot, id };
+        this.log.grew();
         return isIntact ? undefined : 'earlierLost';
       }
       throw new Error(`Appending a report conflicted with other instances ${conflictsMax} times in a row.`);

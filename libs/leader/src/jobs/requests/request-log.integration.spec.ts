@@ -9,6 +9,7 @@ import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
 import type { SoleGroupOptions } from '../../nest/leader-module-options.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { freePort } from '../../testing/free-port.js';
+import type { JobRun } from '../job-views.js';
 import { LeaderJob } from '../nest/leader-job.decorator.js';
 import { LeaderJobs } from '../nest/leader-jobs.js';
 import { batchRequestsMax } from './request-batch.js';
@@ -18,9 +19,13 @@ jest.setTimeout(60_000);
 
 const at = new Date(Date.now() + 7 * 86_400_000);
 
+const sent: unknown[] = [];
+
 class Mailer {
   @LeaderJob('mail')
-  send(): void {}
+  send({ id }: JobRun): void {
+    sent.push(id);
+  }
 }
 
 async function start(id: string, options: SoleGroupOptions) {
@@ -117,5 +122,49 @@ describe('the limit on stored job requests, for an instance that has not replaye
     await jobs.schedule('mail', { id: 'last', at });
 
     await expect(jobs.schedule('mail', { id: 'more', at })).rejects.toMatchObject({ reason: 'backlogFull' });
+  });
+});
+
+describe('a leader that reads several stored requests at once', () => {
+  it.each([
+    ['number', 300, 1],
+    ['size', 10, 1000],
+  ])('starts no run before the last of them, although their %s cuts the read short', async (_, count, bytes) => {
+    const [memory, fullReadBytes] = [memoryEngine(), bytes > 1 ? 2000 : Infinity];
+    let isStalled = false;
+    const open: SharedLogEngine['open'] = (name) => {
+      const log = memory.open(name);
+      const read: typeof log.read = async (from, slotsMax) => {
+        await until('the stall to end', () => !isStalled);
+        let total = 0;
+        return (await log.read(from, slotsMax)).filter(
+          ({ record }) => (total += record.length) - record.length < fullReadBytes,
+        );
+      };
+      return name === 'main.requests' ? { ...log, read, fullReadBytes } : log;
+    };
+    const { jobs, waitingRequests } = await start('leader', { engine: { ...memory, open } });
+    await until('a leader', async () => (await jobs.list()).length > 0);
+    await jobs.schedule('mail', { id: 'first', at });
+    const log = memory.open('main.requests');
+    const schedule = { kind: 'schedule', job: 'mail', id: 'due', schedule: { kind: 'once', at: Date.now() - 1000 } };
+    const others = Array(count).fill({
+      ...schedule,
+      id: 'other',
+      schedule: { kind: 'once', at: at.getTime() },
+      data: '1'.repeat(bytes),
+    });
+
+    isStalled = true;
+    for (const request of [schedule, ...others, { kind: 'unschedule', job: 'mail', id: 'due' }]) {
+      const tail = await endOf(log);
+      const record = { before: tail.slot, storedAt: Date.now(), requests: [request] };
+      await appendNext(log, tail, `${tail.id.split('-')[0]}-${tail.slot}`, Buffer.from(JSON.stringify(record)));
+    }
+    isStalled = false;
+    await until('the requests to be applied', async () => (await waitingRequests()) === 0);
+
+    expect((await jobs.list()).map(({ id }) => id)).toEqual([null, 'first', 'other']);
+    expect(sent).toEqual([]);
   });
 });

@@ -179,7 +179,9 @@ export class RequestLog implements RequestChannel, RequestSource {
         const began = this.clock.now();
         const [end, slots] = await Promise.all([this.isSlow ? log.last?.() : undefined, log.read(from, slotsPerRead)]);
         this.isSlow = this.clock.now() - began >= slowReadMs;
-        isComplete = slots.some(({ id }) => id === end?.id);
+        const bytes = slots.reduce((sum, { record }) => sum + record.length, 0);
+        const isShort = slots.length < slotsPerRead && bytes < (log.fullReadBytes ?? 0);
+        isComplete = isShort || slots.some(({ id }) => id === end?.id);
         return slots.map(batchIn);
       },
     );
