@@ -79,8 +79,8 @@ export default tseslint.config(
           banTransitiveDependencies: false,
           allow: [],
           // These packages may be imported both statically and dynamically, because the entry points for database
-          // servers and the demo are loaded on demand.
-          checkDynamicDependenciesExceptions: ['@quorumkit/leader', '@toystore/demo'],
+          // servers, the demo and the parser's worker are loaded on demand.
+          checkDynamicDependenciesExceptions: ['@quorumkit/leader', '@toystore/demo', '@toystore/toy-list'],
           depConstraints: boundaries,
         },
       ],

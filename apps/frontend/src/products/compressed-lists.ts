@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import zlib from 'node:zlib';
 import compress from '@fastify/compress';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -7,6 +8,7 @@ import { sharedJsonOf } from './prepared-list.js';
 
 /** Lists below this size are sent uncompressed, because compression would not save a packet. */
 export const compressedBytesMin = 1024;
+const sliceBytes = 64 * 1024;
 
 /**
  * Sends each product list from the bytes that its readers share, and compresses those once for each encoding. Other
@@ -25,7 +27,7 @@ export async function compressLists(application: NestFastifyApplication): Promis
   });
   await fastify.register(compress, { global: false });
   fastify.addHook('onRoute', (route) => {
-    if (isList(route)) route.onSend = [route.onSend ?? [], weakenTag].flat();
+    if (isList(route)) route.onSend = [route.onSend ?? [], weakenTag, inSlices].flat();
   });
 }
 
@@ -63,4 +65,14 @@ const weakenTag: onSendHookHandler = (request, reply, payload, done) => {
   if (reply.hasHeader('content-encoding') || (reply.statusCode === 304 && ifNoneMatch.includes(`W/${tag}`)))
     void reply.header('etag', `W/${tag}`);
   done(null, payload);
+};
+
+/** The send timeout sees a slow reader's progress only between writes. The slices share the list's memory. */
+const inSlices: onSendHookHandler = (_request, reply, payload, done) => {
+  if (!Buffer.isBuffer(payload) || payload.length <= sliceBytes) return done(null, payload);
+  const slices = Array.from({ length: Math.ceil(payload.length / sliceBytes) }, (_, count) =>
+    payload.subarray(count * sliceBytes, (count + 1) * sliceBytes),
+  );
+  void reply.header('content-length', payload.length);
+  done(null, Readable.from(slices));
 };

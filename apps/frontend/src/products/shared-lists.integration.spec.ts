@@ -20,14 +20,47 @@ const sell = (): unknown => catalog.set('toy 0', { priceCents: 100, quantity: 4 
 const firstToy = async (url = '/products'): Promise<unknown> =>
   (await application.inject(url)).json<ProductList>().data[0];
 
+it('writes a long list in slices, so that the send timeout sees the progress of a slow reader', async () => {
+  for (let number = 1500; number < 5000; number++) catalog.set(`toy ${number}`, { priceCents: 100, quantity: 5 });
+  const sizes: number[] = [];
+  const noteWrites = async (_request: FastifyRequest, { raw }: FastifyReply): Promise<void> => {
+    const write = raw.write.bind(raw);
+    raw.write = ((slice: Buffer) => (sizes.push(slice.length), write(slice))) as typeof raw.write;
+  };
+  application = await publicApp({
+    catalog,
+    configure: (app) =>
+      void app
+        .getHttpAdapter()
+        .getInstance()
+        .addHook('onRequest', noteWrites as never),
+  });
+
+  const response = await application.inject('/products');
+  const head = await application.inject({ method: 'HEAD', url: '/products' });
+
+  expect([Math.max(...sizes), response.json<ProductList>().data.length]).toEqual([64 * 1024, 5000]);
+  for (const { headers } of [response, head])
+    expect(Number(headers['content-length'])).toBe(response.rawPayload.length);
+});
+
 describe.each(['/products', '/products?page=1'])('the readers of %s', (url) => {
   it.each(['identity', 'gzip', 'br', 'deflate'])(
     'share one buffer for each version in the encoding %s',
     async (encoding) => {
       const payloads = new Set<unknown>();
+      // Small buffers share a pool, so they differ only in their offset. Only the first slice of a list counts.
+      const memories = new Map<unknown, number>();
       const notePayload = async (_request: FastifyRequest, { raw }: FastifyReply): Promise<void> => {
-        const end = raw.end.bind(raw);
-        raw.end = ((payload: Buffer) => (payloads.add(payload), end(payload))) as typeof raw.end;
+        let isFirst = true;
+        const note = ({ buffer, byteOffset }: Buffer): void => {
+          memories.set(buffer, memories.get(buffer) ?? memories.size);
+          if (isFirst) payloads.add(`${memories.get(buffer)} ${byteOffset}`);
+          isFirst = false;
+        };
+        const [write, end] = [raw.write.bind(raw), raw.end.bind(raw)];
+        raw.write = ((slice: Buffer) => (note(slice), write(slice))) as typeof raw.write;
+        raw.end = ((payload?: Buffer) => (payload && note(payload), end(payload))) as typeof raw.end;
       };
       application = await publicApp({
         catalog,
@@ -46,7 +79,7 @@ describe.each(['/products', '/products?page=1'])('the readers of %s', (url) => {
         1,
         encoding,
       ]);
-      expect([...payloads].every((payload) => Buffer.isBuffer(payload))).toBe(true);
+      expect(memories.has(undefined)).toBe(false);
       sell();
       await Promise.all(Array.from({ length: 20 }, read));
       expect([catalog.sentListCount, payloads.size]).toEqual([2, 2]);

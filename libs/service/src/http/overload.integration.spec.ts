@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { Server, ServerResponse } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 
@@ -163,7 +164,8 @@ describe('the send timeout', () => {
   });
 
   it('lets a slow reader take many times as long for one response', async () => {
-    await listen((_request, response) => response.end(largeBody));
+    const slices = Array.from({ length: 1024 }, () => largeBody.subarray(0, largeBody.length / 1024));
+    await listen((_request, response) => Readable.from(slices).pipe(response));
     const { client } = await open(get('/'));
     let receivedBytes = 0;
     let pauseCount = 0;

@@ -15,7 +15,7 @@ export interface ServerLimits extends GateLimits {
   readonly requestTimeoutMs: number;
   /** How long an idle connection stays open, in ms. */
   readonly keepAliveTimeoutMs: number;
-  /** How long a client may take no byte of a response before its connection is reset, in ms. */
+  /** How long a client of a public server may take to accept one write before its connection is reset, in ms. */
   readonly sendTimeoutMs: number;
 }
 
@@ -102,7 +102,7 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
     connections.open.add(socket);
     socket.once('close', () => connections.open.delete(socket));
   });
-  resetStalledReaders(server, connections.open, limits.sendTimeoutMs);
+  if (kind === 'public') resetStalledReaders(server, connections.open, limits.sendTimeoutMs);
   // Node silently drops headers beyond this count. One extra lets `rejectAtGate` detect that there are too many.
   server.maxHeadersCount = limits.headersMax + 1;
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
