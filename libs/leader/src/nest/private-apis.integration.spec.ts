@@ -114,7 +114,7 @@ describe('when a private API of a dependency is missing', () => {
     expect(() => requirePgInternals(client)).toThrow(`has no ${name}`);
   });
 
-  it.each(['parse', 'bind', 'describe', 'execute', 'close', 'sync'])(
+  it.each(['parse', 'bind', 'describe', 'execute', 'sync'])(
     'requirePgInternals throws if the connection of the pg client has no method "%s"',
     (name) => {
       const client = new Client();

@@ -74,7 +74,7 @@ export interface StartStoreOptions {
    * resolves. The folder must not already contain a store.
    */
   readonly importFrom?: string;
-  /** Called with the report of that verification, if it has passed. */
+  /** @internal Called with the report of that verification, if it has passed. */
   readonly onImported?: (report: VerifyReport) => void;
   /** How long all processes together may take to become ready, in ms. Default 120000. */
   readonly readyLimitMs?: number;

@@ -1,4 +1,4 @@
-const connectionMethods = ['on', 'parse', 'bind', 'describe', 'execute', 'close', 'sync'] as const;
+const connectionMethods = ['on', 'parse', 'bind', 'describe', 'execute', 'sync'] as const;
 
 interface Internals {
   readonly processID?: unknown;

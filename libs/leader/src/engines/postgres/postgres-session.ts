@@ -2,7 +2,6 @@ import type { QueryResult, QueryResultRow } from 'pg';
 import type { CallTimeouts, TripKind } from './call-timeouts.js';
 import { isDatabaseError } from './installed-pg.js';
 import { destroyConnection, type PostgresClient } from './postgres-client.js';
-import type { PreparedStatements } from './prepared-statements.js';
 import { configuredReadOnly, type Queries, serverId } from './server-settings.js';
 import { sendBatch, type Statement, type Value } from './statement-batch.js';
 
@@ -31,10 +30,9 @@ interface Exchanged {
 const settingsWith = ({ lockMs }: CallTimeouts): Statement => ({
   text: `SELECT ${serverId} AS server, set_config('transaction_isolation', 'read committed', true),
     set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true),
-    set_config('lock_timeout', $1, true), set_config('statement_timeout', '0', true),
+    set_config('lock_timeout', '${lockMs}', true), set_config('statement_timeout', '0', true),
     set_config('idle_in_transaction_session_timeout', '10000', true),
     CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL THEN set_config('transaction_timeout', '0', true) END`,
-  values: [lockMs],
 });
 /** Starts a transaction regardless of the session's defaults. A server that is configured as read-only stays so. */
 const begin: readonly Statement[] = [
@@ -50,9 +48,8 @@ const readOnly = '25006';
 const causedByDefaults = new Set(['25001', '40001', readOnly, '57014']);
 
 /**
- * Runs statements on one open connection, one call at a time. Except for `prepared`, no call depends on the state of
- * the server's session or changes it, because a pooler may run each call in a different session, which the application
- * also uses.
+ * Runs statements on one open connection, one call at a time. No call depends on the state of the server's session or
+ * changes it, because a pooler may run each call in a different session, which the application also uses.
  */
 export class PostgresSession implements Queries {
   /** Whether the connection has been closed. A failed call may still be running on it, so it is never reused. */
@@ -61,8 +58,6 @@ export class PostgresSession implements Queries {
   isUnresponsive = false;
   /** The lower bound of each round trip's timeout. It may be changed between calls. */
   timeoutMsMin = 0;
-  /** It is set once the connection is known not to go through a pooler. */
-  prepared: PreparedStatements | undefined;
   /** The `serverId` in the first response. A pooler can change the server without closing the connection. */
   private server: string | undefined;
   private warning: string | undefined;
@@ -82,12 +77,11 @@ export class PostgresSession implements Queries {
   /** Runs a `SELECT` that writes nothing. The order of the rows is not specified. */
   async query<Row extends QueryResultRow>(text: string, values: Value[] = []): Promise<{ readonly rows: Row[] }> {
     const identified = withServerId(text);
-    const response = sendBatch(this.client, [{ text: identified, values }], this.prepared);
-    const [result] = await this.measure('read', response).catch(async (error: unknown) => {
+    const { rows } = await this.measure('read', this.client.query<Row>(identified, values)).catch((error: unknown) => {
       if (!isCausedByDefaults(error)) throw error;
-      return [await this.transaction((queries) => queries.query<Row>(identified, values))];
+      return this.transaction((queries) => queries.query<Row>(identified, values));
     });
-    return { rows: this.foundIn<Row>(result?.rows ?? []) };
+    return { rows: this.foundIn(rows) };
   }
 
   /** Runs the statements as one transaction in one round trip. The commit waits for the synchronous standby. */
@@ -107,10 +101,7 @@ export class PostgresSession implements Queries {
     if (writes.length > 0) statements.push(...before, settings, ...writes.flat(), ...after);
     this.warning = undefined;
     try {
-      const results = await this.measure(
-        writes.length > 0 ? 'write' : 'read',
-        sendBatch(this.client, statements, this.prepared),
-      );
+      const results = await this.measure(writes.length > 0 ? 'write' : 'read', sendBatch(this.client, statements));
       const resultOf = (statement?: Statement): QueryResult =>
         results[statements.indexOf(statement as Statement)] as QueryResult;
       if (writes.length > 0) this.verify(resultOf(settings).rows);
@@ -160,11 +151,14 @@ export class PostgresSession implements Queries {
   }
 
   /** Only whole transactions are measured, because the later statements of one do not wait for a pooler. */
-  private async measure(kind: TripKind, response: Promise<readonly QueryResult[]>): Promise<readonly QueryResult[]> {
+  private async measure<Result extends QueryResult | readonly QueryResult[]>(
+    kind: TripKind,
+    response: Promise<Result>,
+  ): Promise<Result> {
     const began = performance.now();
     const result = await this.send(response, kind);
     // A write that changed no row had nothing to commit, so it does not show how long a commit takes.
-    const hasCommitted = result.some(({ command, rowCount }) => command !== 'SELECT' && Boolean(rowCount));
+    const hasCommitted = [result].flat().some(({ command, rowCount }) => command !== 'SELECT' && Boolean(rowCount));
     this.timeouts.responded(hasCommitted ? 'write' : 'read', performance.now() - began);
     return result;
   }

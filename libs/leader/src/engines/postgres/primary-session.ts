@@ -6,7 +6,6 @@ import { serviceOf } from './managed-service.js';
 import { isBehindPgpool, isBehindPooler } from './pooler.js';
 import type { PostgresAddress } from './postgres-address.js';
 import { PostgresSession } from './postgres-session.js';
-import { PreparedStatements } from './prepared-statements.js';
 import { type Queries, type ServerState, stateOf } from './server-settings.js';
 
 export interface PrimarySession {
@@ -46,7 +45,6 @@ export async function connectToPrimary(connector: HostConnector, timeouts: CallT
         'the connection goes through Pgpool-II, which may send reads to a standby: use the address of the server itself, or of PgBouncer',
       );
     await session.configure(stayOpen);
-    session.prepared = new PreparedStatements();
     return { session, isPooled, state };
   } catch (error) {
     session.close();

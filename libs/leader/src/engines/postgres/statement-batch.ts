@@ -1,6 +1,5 @@
 import type { Client, Connection, QueryResult } from 'pg';
 import { Query } from './installed-pg.js';
-import type { PreparedStatements } from './prepared-statements.js';
 
 export type Value = string | number | boolean | Uint8Array | readonly string[];
 
@@ -10,25 +9,17 @@ export interface Statement {
 }
 
 /**
- * Sends statements in one round trip, and returns their results in order. They end with a single Sync message,
+ * Sends unnamed statements in one round trip, and returns their results in order. They end with a single Sync message,
  * so PostgreSQL runs them as one transaction, and a pooler sends all of them to one server connection. Unlike a
  * transaction of several round trips, a batch cannot be left open by a process that freezes.
- *
- * @param prepared - Without it, the statements are unnamed, and leave nothing in the session.
  */
-export function sendBatch(
-  client: Client,
-  statements: readonly Statement[],
-  prepared?: PreparedStatements,
-): Promise<readonly QueryResult[]> {
+export function sendBatch(client: Client, statements: readonly Statement[]): Promise<readonly QueryResult[]> {
   return new Promise((resolve, reject) => {
     // The text is only for instrumentation that wraps `Client.query`, because `submit` writes the messages.
-    const batch = new Query(statements.map(({ text }) => text).join('; '), (error, results) => {
-      if (!error) return resolve([results].flat());
-      prepared?.forget();
-      reject(error);
-    });
-    batch.submit = (connection) => submit(connection, statements, prepared);
+    const batch = new Query(statements.map(({ text }) => text).join('; '), (error, results) =>
+      error ? reject(error) : resolve([results].flat()),
+    );
+    batch.submit = (connection) => submit(connection, statements);
     client.query(withOwnMethods(batch));
   });
 }
@@ -44,11 +35,11 @@ function withOwnMethods<Instance extends object>(instance: Instance): Instance {
   return instance;
 }
 
-function submit(connection: Connection, statements: readonly Statement[], prepared?: PreparedStatements): void {
+function submit(connection: Connection, statements: readonly Statement[]): void {
   connection.stream.cork();
   for (const { text, values = [] } of statements) {
-    if (prepared === undefined) connection.parse({ name: '', text, types: [] }, true);
-    connection.bind({ statement: prepared?.prepare(connection, text) ?? '', values: values.map(encode) }, true);
+    connection.parse({ name: '', text, types: [] }, true);
+    connection.bind({ values: values.map(encode) }, true);
     connection.describe({ type: 'P', name: '' }, true);
     connection.execute({}, true);
   }

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
-import { Client, Connection } from 'pg';
+import { Connection } from 'pg';
 import { afterTest } from '../../../test/after-test.js';
 import { until } from '../../../test/until.js';
 import { LeaderJob } from '../../jobs/nest/leader-job.decorator.js';
@@ -9,8 +9,6 @@ import type { SharedLog } from '../../log-store/shared-log.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
-import { PreparedStatements } from './prepared-statements.js';
-import { sendBatch } from './statement-batch.js';
 
 jest.setTimeout(60_000);
 
@@ -32,21 +30,7 @@ class Mailer {
     return log;
   }
 
-  async function session() {
-    const [client, prepared] = [new Client(server.url), new PreparedStatements()];
-    await client.connect();
-    afterTest(() => client.end());
-    return async (...texts: string[]) => {
-      const results = await sendBatch(
-        client,
-        texts.map((text) => ({ text })),
-        prepared,
-      );
-      return results.at(-1)?.rows;
-    };
-  }
-
-  it("a leader's `schedule` takes five round trips and ten statements, most of which are already parsed", async () => {
+  it("a leader's `schedule` takes five round trips and ten statements", async () => {
     const engine = postgres(server.url, { callMs: 30_000 });
     const leader = LeaderModule.forRoot({ engine, auth: 'none', metrics: false });
     const root = { module: class App {}, imports: [leader], providers: [Mailer] };
@@ -55,42 +39,15 @@ class Mailer {
     const jobs = app.get(LeaderJobs);
     await until('a leader', async () => (await jobs.list()).length > 0);
     const [calls, at] = [200, new Date(Date.now() + 86_400_000)];
-    const spies = (['sync', 'bind', 'parse'] as const).map((name) => jest.spyOn(Connection.prototype, name));
+    const spies = (['sync', 'bind'] as const).map((name) => jest.spyOn(Connection.prototype, name));
 
     for (let n = 0; n < calls; n++) await jobs.schedule('mail', { id: `user-${n}`, at });
 
     // Polls and the lease's renewals add less than one to each figure.
-    const [trips, statements, parsed] = spies.map(({ mock }) => Math.floor(mock.calls.length / calls));
+    const [trips, statements] = spies.map(({ mock }) => Math.floor(mock.calls.length / calls));
     expect(trips).toBeLessThanOrEqual(5);
     expect(statements).toBeLessThanOrEqual(10);
-    expect(parsed).toBeLessThan(5);
   });
-
-  it('a statement is parsed again after a second, so that its plan follows the growth of the table', async () => {
-    const send = await session();
-    const now = jest.spyOn(performance, 'now');
-    const parse = jest.spyOn(Connection.prototype, 'parse');
-    const counts: number[] = [];
-
-    for (const ms of [0, 999, 1000, 1999]) {
-      now.mockReturnValue(ms);
-      expect(await send('SELECT 1 AS one')).toEqual([{ one: 1 }]);
-      counts.push(parse.mock.calls.length);
-    }
-
-    expect(counts).toEqual([1, 1, 2, 2]);
-  });
-
-  it.each(['SELECT 1 / 0', 'SELECT FROM missing'])(
-    'the statements around a failed "%s" still work',
-    async (failing) => {
-      const send = await session();
-
-      await expect(send('SELECT 1 AS one', failing, 'SELECT 2 AS two')).rejects.toThrow(/division|missing/);
-
-      expect(await send('SELECT 1 AS one', 'SELECT 2 AS two')).toEqual([{ two: 2 }]);
-    },
-  );
 
   it.each([1000, 100_000, 300_000])('a read of slots of %i bytes ends early only if it is full', async (bytes) => {
     const log = await opened(`sized-${bytes}`);

@@ -237,6 +237,8 @@ export interface GroupLimits {
    *
    * Embedded Raft also retains entries for followers that lag slightly, up to its `trailingEntries` and
    * `trailingBytes`.
+   *
+   * The records of jobs have a threshold of at most 1 MiB.
    */
   readonly snapshotEveryBytes: number;
 }
