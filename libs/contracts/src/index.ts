@@ -189,6 +189,7 @@ export {
   labCommandsPath,
   labPagePath,
   orderRoutes,
+  ordersAfterPath,
   parseDeadlineMs,
   parsePage,
   productPath,

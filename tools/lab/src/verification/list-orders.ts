@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { orderRoutes, OrdersPage, type OrderView, readResult } from '@toystore/contracts';
+import { ordersAfterPath, OrdersPage, type OrderView, readResult } from '@toystore/contracts';
 import type { ServicePeer } from '../observation/service-peers.js';
 
 const deadlineMs = 5_000;
@@ -17,7 +17,7 @@ export async function listOrders(
 ): Promise<readonly OrderView[]> {
   const all: OrderView[] = [];
   for (;;) {
-    const path = `${orderRoutes.orders}?after=${all.at(-1)?.number ?? after}`;
+    const path = ordersAfterPath(all.at(-1)?.number ?? after);
     const result = await orders.get(path, { deadlineMs });
     if (result.kind !== 'response')
       throw new Error(result.kind === 'unavailable' ? result.detail : 'it lists orders only while it is the leader');
