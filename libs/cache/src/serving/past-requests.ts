@@ -1,6 +1,7 @@
 import { baseOf, cacheKeyLengthMax, type CacheKey } from '../core/cache-key.js';
 import type { MissReason } from '../core/coherent-cache.js';
 import { unreachable } from '../core/invariant.js';
+import { LruSlots } from '../core/slots/lru-slots.js';
 import type { ServedAs } from './served-as.js';
 
 /** The possible outcomes of a request, each with its explanation. */
@@ -88,11 +89,6 @@ interface Tally {
   lastAt: number;
 }
 
-interface Past {
-  lastAt: number;
-  readonly tallies: Map<OutcomeReason, Tally>;
-}
-
 /**
  * Records the outcomes of the requests for each key, so that `explain` can report them. Requests for a variant of a
  * key, such as a per-user entry, are recorded under the key itself.
@@ -101,19 +97,17 @@ interface Past {
  * Memory is bounded by the number of keys multiplied by the number of possible outcomes.
  */
 export class PastRequests {
-  private readonly keys = new Map<CacheKey, Past>();
+  private readonly keys = new LruSlots<CacheKey, Map<OutcomeReason, Tally>>(pastKeysMax);
 
   note(requested: CacheKey, outcomeReason: OutcomeReason, now: number): void {
     const key = baseOf(requested);
-    let past = this.keys.get(key);
-    if (past === undefined) {
+    let tallies = this.keys.touch(key);
+    if (tallies === undefined) {
       if (key.length > cacheKeyLengthMax) return;
-      if (this.keys.size >= pastKeysMax) this.evictLeastRecent();
-      this.keys.set(key, (past = { lastAt: now, tallies: new Map() }));
+      this.keys.set(key, (tallies = new Map<OutcomeReason, Tally>()));
     }
-    past.lastAt = now;
-    const tally = past.tallies.get(outcomeReason);
-    if (tally === undefined) past.tallies.set(outcomeReason, { count: 1, lastAt: now });
+    const tally = tallies.get(outcomeReason);
+    if (tally === undefined) tallies.set(outcomeReason, { count: 1, lastAt: now });
     else {
       tally.count += 1;
       tally.lastAt = now;
@@ -122,7 +116,7 @@ export class PastRequests {
 
   /** Returns the outcomes of past requests for the key, the most recent one first. */
   of(requested: CacheKey, now: number): readonly PastOutcome[] {
-    return [...(this.keys.get(baseOf(requested))?.tallies ?? [])]
+    return [...(this.keys.peek(baseOf(requested)) ?? [])]
       .sort(([, a], [, b]) => b.lastAt - a.lastAt)
       .map(([reason, { count, lastAt }]) => ({
         ...outcomeReasons[reason],
@@ -130,21 +124,6 @@ export class PastRequests {
         count,
         lastAgoMs: Math.max(0, now - lastAt),
       }));
-  }
-
-  /**
-   * Discards the history of the least recently requested key. This scans all keys, because new keys are rare compared
-   * with requests, and keeping the keys sorted would slow down every hit.
-   */
-  private evictLeastRecent(): void {
-    let oldest: CacheKey | undefined;
-    let oldestAt = Infinity;
-    for (const [key, { lastAt }] of this.keys) {
-      if (lastAt >= oldestAt) continue;
-      oldest = key;
-      oldestAt = lastAt;
-    }
-    if (oldest !== undefined) this.keys.delete(oldest);
   }
 }
 

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 
 import { LruSlots } from './lru-slots.js';
 
@@ -30,6 +30,29 @@ describe("LruSlots, the cache's LRU map of entries,", () => {
 
     expect(slots.peek('a')).toBe(1);
     expect(keysOf(slots)).toBe('abc');
+  });
+
+  it('continues an iteration past entries that are deleted during it', () => {
+    const slots = filled(5, 'abcde');
+    let visited = '';
+
+    for (const [key] of slots.entries()) {
+      visited += key;
+      for (const deleted of key === 'a' ? 'abc' : '') slots.delete(deleted);
+    }
+
+    expect([visited, keysOf(slots)]).toEqual(['ade', 'de']);
+  });
+
+  it('evicts without iterating over a map, which would pass the places of all evicted keys', () => {
+    const slots = filled(3, 'abc');
+    const next = jest.spyOn(Object.getPrototypeOf(new Map().keys()) as Iterator<unknown>, 'next');
+
+    slots.set('d', 4);
+
+    const steps = next.mock.calls.length;
+    next.mockRestore();
+    expect(steps).toBe(0);
   });
 
   it('stores nothing with a capacity of 0', () => {

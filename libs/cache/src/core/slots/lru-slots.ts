@@ -1,17 +1,30 @@
 import { invariant } from '../invariant.js';
 import type { Evicted, Slots } from './slots.js';
 
+/** A link of a ring. The ring starts at a link without an entry, whose `newer` is the least recently used entry. */
+class Link {
+  older: Link = this;
+  newer: Link = this;
+}
+
+class Slot<K, V> extends Link {
+  constructor(
+    readonly key: K,
+    readonly value: V,
+  ) {
+    super();
+  }
+}
+
 /**
  * A fixed-capacity container that evicts the least recently used entry. It is the cache's default {@link Slots}, and
  * you can extend it to write your own {@link EvictionPolicy}.
  *
- * It relies on the insertion order of a `Map`: the first key is the next to be evicted, and a used key is deleted and
- * inserted again.
+ * A linked list holds the order. Finding the first key of a `Map` takes longer with each key that was deleted before it.
  */
 export class LruSlots<K, V> implements Slots<K, V> {
-  private readonly slots = new Map<K, V>();
-  /** The most recently used key, if it is known. It lets repeated reads of a hot key skip the reordering. */
-  private newest: K | undefined;
+  private readonly slots = new Map<K, Slot<K, V>>();
+  private readonly ring = new Link();
 
   /** @param capacity - The maximum number of entries, as a non-negative integer. With 0, nothing is stored. */
   constructor(readonly capacity: number) {
@@ -27,17 +40,16 @@ export class LruSlots<K, V> implements Slots<K, V> {
 
   /** Returns the value of the key, and marks the entry as the most recently used. */
   touch(key: K): V | undefined {
-    const value = this.slots.get(key);
-    if (value === undefined || key === this.newest) return value;
-    this.slots.delete(key);
-    this.slots.set(key, value);
-    this.newest = key;
-    return value;
+    const slot = this.slots.get(key);
+    if (slot === undefined) return undefined;
+    unlink(slot);
+    append(this.ring, slot);
+    return slot.value;
   }
 
   /** Returns the value of the key without changing the eviction order. */
   peek(key: K): V | undefined {
-    return this.slots.get(key);
+    return this.slots.get(key)?.value;
   }
 
   /**
@@ -46,33 +58,46 @@ export class LruSlots<K, V> implements Slots<K, V> {
    */
   set(key: K, value: V): Evicted<K, V> | undefined {
     if (this.capacity === 0) return undefined;
-    this.slots.delete(key);
-    const evicted = this.slots.size === this.capacity ? this.removeOldest() : undefined;
-    this.slots.set(key, value);
-    this.newest = key;
-    return evicted;
+    remove(this.slots, key);
+    const oldest = this.slots.size === this.capacity ? (this.ring.newer as Slot<K, V>) : undefined;
+    if (oldest !== undefined) remove(this.slots, oldest.key);
+    const slot = new Slot(key, value);
+    this.slots.set(key, slot);
+    append(this.ring, slot);
+    return oldest && { key: oldest.key, value: oldest.value };
   }
 
   delete(key: K): boolean {
-    if (key === this.newest) this.newest = undefined;
-    return this.slots.delete(key);
+    return remove(this.slots, key);
   }
 
   clear(): void {
     this.slots.clear();
-    this.newest = undefined;
+    this.ring.older = this.ring.newer = this.ring;
   }
 
-  /** Iterates over the entries, starting with the least recently used. */
-  entries(): IterableIterator<[K, V]> {
-    return this.slots.entries();
+  /** Iterates over the entries, starting with the least recently used. Entries may be deleted meanwhile. */
+  *entries(): IterableIterator<[K, V]> {
+    for (let slot = this.ring.newer as Slot<K, V>; slot !== this.ring; slot = slot.newer as Slot<K, V>)
+      if (this.slots.get(slot.key) === slot) yield [slot.key, slot.value];
   }
+}
 
-  private removeOldest(): Evicted<K, V> | undefined {
-    for (const [key, value] of this.slots) {
-      this.slots.delete(key);
-      return { key, value };
-    }
-    return undefined;
-  }
+function append(ring: Link, link: Link): void {
+  link.older = ring.older;
+  link.newer = ring;
+  link.older.newer = link;
+  ring.older = link;
+}
+
+function remove<K, V>(slots: Map<K, Slot<K, V>>, key: K): boolean {
+  const slot = slots.get(key);
+  if (slot !== undefined) unlink(slot);
+  return slots.delete(key);
+}
+
+/** The link keeps its own pointers, so that an iteration can continue from it. */
+function unlink({ older, newer }: Link): void {
+  older.newer = newer;
+  newer.older = older;
 }
