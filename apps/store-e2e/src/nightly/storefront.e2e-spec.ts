@@ -199,8 +199,8 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
       const order = { name: 'tux', quantity: 1 };
       const storeTag = await page.locator('html').getAttribute('data-store-tag');
       const receipt = { purchase: { ...order, key: 'k' }, orderNumber: 7, storeTag, placedAtMs: 1e12, time: saved };
-      await page.evaluate(`localStorage['receipt / k'] = ${JSON.stringify(JSON.stringify(receipt))}`);
       await page.route('**/orders/7?*', (route) => route.fulfill({ json: { data: { ...order, number: 7, time } } }));
+      await page.evaluate(`localStorage['receipt / k'] = ${JSON.stringify(JSON.stringify(receipt))}`);
 
       await page.reload();
       const [summary, ...placed] = (await lookUp(7)).split('\nPlaced on ');
