@@ -24,7 +24,7 @@ const boundaries = [
     onlyDependOnLibsWithTags: ['layer:contracts', 'layer:nest', 'layer:service', 'layer:domain'],
   },
   { sourceTag: 'layer:app', onlyDependOnLibsWithTags: ['type:lib'] },
-  { sourceTag: 'layer:client', onlyDependOnLibsWithTags: ['layer:contracts', 'layer:report'] },
+  { sourceTag: 'layer:client', onlyDependOnLibsWithTags: ['layer:contracts', 'layer:report', 'layer:service'] },
   { sourceTag: 'type:lib', onlyDependOnLibsWithTags: ['type:lib'] },
   { sourceTag: 'type:app', onlyDependOnLibsWithTags: ['type:lib'] },
   { sourceTag: 'type:tool', onlyDependOnLibsWithTags: ['type:lib', 'type:tool'] },

@@ -5,7 +5,7 @@ export default [
   ...workspace,
   layers(import.meta.dirname, [
     ['peers'], // the Nest module that the services import
-    ['catalog-group', 'engine', 'faults', 'streams'],
+    ['calls', 'catalog-group', 'engine', 'faults'],
     ['cache', 'lost-files', 'tracing'],
   ]),
 ];

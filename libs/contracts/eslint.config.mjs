@@ -9,6 +9,6 @@ export default [
     ['orders', 'problem'], // messages that shoppers see
     ['products'],
     ['validation'],
-    ['interrupts', 'money', 'recording', 'routes', 'settings', 'transport', 'unreachable'],
+    ['money', 'routes', 'transport', 'unreachable'],
   ]),
 ];

@@ -10,6 +10,6 @@ export default [
     ['pages'], // files for browsers
     ['problem', 'health'], // error responses; readiness
     ['auth', 'config'], // signed calls; flags and environment
-    ['log', 'launch'], // log lines; running a program from its bundle
+    ['log', 'launch', 'settings', 'interrupts'], // log lines; a program's bundle, settings files and Ctrl-C
   ]),
 ];

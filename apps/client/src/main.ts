@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { Interrupts } from '@toystore/contracts';
-import { loadSettingsFiles, SettingsFileError } from '@toystore/contracts/settings';
+import { Interrupts } from '@toystore/service/interrupts';
+import { loadSettingsFiles, SettingsFileError } from '@toystore/service/settings';
 import { describeFailedRequest, fleetPage, isWrong } from '@toystore/report';
 import { CommanderError } from 'commander';
 import { randomInt } from 'node:crypto';

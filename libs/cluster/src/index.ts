@@ -5,7 +5,7 @@ export { LostFilesMonitor } from './lost-files/lost-files-monitor.js';
 export { IncomingCallsModule } from './peers/incoming-calls.module.js';
 export { type Peer, PeerConnections } from './peers/peer-connections.js';
 export { PeersModule } from './peers/peers.module.js';
-export { CoarseClock } from './streams/coarse-clock.js';
+export { CoarseClock } from './calls/coarse-clock.js';
 export { traceRequests } from './tracing/call-spans.js';
 
 // The services need this internal export, for which `@quorumkit/leader` has no public equivalent.

@@ -53,7 +53,6 @@ export { type Fault, type FaultKind, faultKinds, type KillPoint, killPoints } fr
 export { parseFault } from './faults/parse-fault.js';
 export { FaultRequest } from './faults/fault-request.js';
 export { FaultReport, PointPassages } from './faults/fault-report.js';
-export { Interrupts, type InterruptSignal } from './interrupts.js';
 export { LabError, type LabErrorCode } from './lab/lab-error.js';
 export { type Capture, decodeCapture, encodeCapture } from './lab/capture.js';
 export type { Breakage, LabProcess, LabView } from './lab/lab-view.js';
@@ -209,12 +208,11 @@ export {
   SessionView,
   withoutCost,
 } from './sales/sale.js';
-export { AxiosTransport, type AxiosTransportOptions } from './transport/axios-transport.js';
 export type {
   CallSigner,
   CallToSign,
   HttpTransport,
-  TransportAnswer,
+  TransportResponse,
   TransportCall,
   TransportOptions,
 } from './transport/http-transport.js';

@@ -12,7 +12,6 @@ export { streamCallerOf } from './auth/stream-caller.js';
 export type { RefusalReason } from './auth/rejection.js';
 export { UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
 export { readChallenge } from './auth/www-authenticate.js';
-export { listenerUrl, readTextFile } from '@toystore/contracts/settings';
 export { type CatalogFields, catalogFields, catalogsOf } from './config/catalog-settings.js';
 export { type CommonFields, commonFields } from './config/common-fields.js';
 export { currencyField } from './config/currency-field.js';

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Interrupts } from '@toystore/contracts';
-import type { Recording } from '@toystore/contracts/recording';
+import { Interrupts } from '@toystore/service/interrupts';
+import type { Recording } from '@toystore/demo/recording';
 import { deliverRecording, recorderFor, type RecordingOptions } from '@toystore/simulate/recording/recording-options';
 import type { Catch } from '@toystore/simulate/campaign/campaign';
 import type { Mutant } from '@toystore/simulate/mutants/mutant';

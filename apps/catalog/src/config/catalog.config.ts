@@ -9,7 +9,6 @@ import {
   type Environment,
   flag,
   integer,
-  listenerUrl,
   members,
   type MemberSetting,
   oneOf,
@@ -22,6 +21,7 @@ import {
   shutdownDelay,
   text,
 } from '@toystore/service';
+import { listenerUrl } from '@toystore/service/settings';
 
 export const restockIntervalMsDefault = 10_000;
 

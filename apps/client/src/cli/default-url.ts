@@ -1,4 +1,4 @@
-import { listenerUrl } from '@toystore/contracts/settings';
+import { listenerUrl } from '@toystore/service/settings';
 
 /** The address at which `npm start` opens the store with the same `HOST` and `PORT`. It is not validated. */
 export function defaultUrl({ HOST: host, PORT: port }: NodeJS.ProcessEnv): string {

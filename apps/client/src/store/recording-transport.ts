@@ -3,7 +3,7 @@ import {
   ConnectionFailedError,
   DeadlineExceededError,
   type HttpTransport,
-  type TransportAnswer,
+  type TransportResponse,
   type TransportCall,
   UnexpectedAnswerError,
 } from '@toystore/contracts';
@@ -16,11 +16,11 @@ const binaryFractionMin = 0.3;
 
 /** Remembers the last request and its response, because the typed clients discard the status and the body. */
 export class RecordingTransport implements HttpTransport {
-  private last: { readonly call: TransportCall; response?: TransportAnswer } | undefined;
+  private last: { readonly call: TransportCall; response?: TransportResponse } | undefined;
 
   constructor(private readonly transport: HttpTransport) {}
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportResponse> {
     const exchange: typeof this.last = { call };
     this.last = exchange;
     exchange.response = await this.transport.request(call);

@@ -3,7 +3,7 @@ import {
   ConnectionFailedError,
   DeadlineExceededError,
   type HttpTransport,
-  type TransportAnswer,
+  type TransportResponse,
   type TransportCall,
   UnexpectedAnswerError,
 } from '@toystore/contracts';
@@ -36,7 +36,7 @@ export class ShopperTransport implements HttpTransport {
     this.agent = new this.protocol.Agent({ keepAlive: true, maxSockets: 1, timeout: keepAliveMs });
   }
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportResponse> {
     const { method, path, signal, deadlineMs } = call;
     const target = { method, path, receiver: 'the store' };
     // Until the request has a connection, the store cannot have received it.

@@ -1,6 +1,6 @@
 import { type CallHandler, type ExecutionContext, Injectable, type NestInterceptor } from '@nestjs/common';
 import type { ProductAnswer } from '@toystore/contracts';
-import { holds as matchesEtag } from '@toystore/service/pages';
+import { matchesEtag } from '@toystore/service/pages';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { map, type Observable } from 'rxjs';
 import type { TaggedProduct } from './products.service.js';

@@ -4,7 +4,7 @@ import { ApiExcludeEndpoint, ApiTags } from '@nestjs/swagger';
 import { Cached, CacheInterceptor } from '@quorumkit/cache';
 import { headerNames, type ProductList, type ProductName } from '@toystore/contracts';
 import { productKeyInPath } from '@toystore/domain/products';
-import { holds as matchesEtag } from '@toystore/service/pages';
+import { matchesEtag } from '@toystore/service/pages';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { listHeaders } from './list-headers.js';
 import { bodyOf } from './prepared-list.js';

@@ -1,4 +1,4 @@
-import { describeEvent, readRecording, type RecordedEvent } from '@toystore/contracts/recording';
+import { describeEvent, readRecording, type RecordedEvent } from '@toystore/demo/recording';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 import { lecture } from '@toystore/teach/lessons/lecture';
 import { findLesson } from '@toystore/teach/lessons/lessons';

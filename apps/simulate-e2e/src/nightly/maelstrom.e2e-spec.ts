@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, jest } from '@jest/globals';
-import { readRecording } from '@toystore/contracts/recording';
+import { readRecording } from '@toystore/demo/recording';
 import { runTool, type Finished } from '@toystore/simulate/testing/run-tool';
 import { inWorkspace } from '@toystore/simulate/workspace';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, jest } from '@jest/globals';
-import { readRecording } from '@toystore/contracts/recording';
+import { readRecording } from '@toystore/demo/recording';
 import { example, manual, solutions, starterWith, verdicts, type Change } from '@toystore/teach/testing/exercise';
 import { runTool, type Finished } from '@toystore/simulate/testing/run-tool';
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { readRecording, type RecordedEvent } from '@toystore/contracts/recording';
+import { readRecording, type RecordedEvent } from '@toystore/demo/recording';
 import { campaigns } from '@toystore/simulate/campaigns';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 import { inWorkspace } from '@toystore/simulate/workspace';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type TransportAnswer, type TransportCall, UndiciTransport } from '@toystore/contracts';
+import { type TransportResponse, type TransportCall, UndiciTransport } from '@toystore/contracts';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { until } from '../store-under-test.js';
 import { EarlierRelease } from './earlier-release.js';
@@ -82,7 +82,7 @@ export class Member {
 
   private async send(
     request: Pick<TransportCall, 'method'> & Partial<TransportCall>,
-  ): Promise<TransportAnswer | undefined> {
+  ): Promise<TransportResponse | undefined> {
     try {
       return await this.transport.request({ path: '/steps', deadlineMs: 5_000, ...request });
     } catch {

@@ -146,9 +146,7 @@ describe('the recipes for contributors [needs a POSIX shell]', () => {
       'libs/contracts/src/products/product-details.ts',
       (text) => recipe('product-field') + text.slice(text.indexOf('export function')),
     );
-    edit('libs/contracts/src/settings/misspelled-settings.ts', (text) =>
-      text.replace("'RESTOCK',", "$& 'REVIEWS_URL',"),
-    );
+    edit('libs/service/src/settings/misspelled-settings.ts', (text) => text.replace("'RESTOCK',", "$& 'REVIEWS_URL',"));
     edit('apps/frontend/src/docs/api-document.integration.spec.ts', (text) =>
       text.replace('\ndescribe(', `${recipe('api-example')}$&`),
     );

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { withoutSettingsFiles } from '@toystore/contracts/settings';
+import { withoutSettingsFiles } from '@toystore/service/settings';
 import { findFreeBasePort } from '@toystore/lab';
 import type { Browser } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { writeRecording } from '@toystore/contracts/recording';
+import { writeRecording } from '@toystore/demo/recording';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { coloursOf } from '../colours.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Attempt, type Leader, type LeaderDirectory, NoLeaderError } from '@quorumkit/leader';
 import { classifyFailure } from '@quorumkit/leader/internal';
-import { ConnectionFailedError, type TransportAnswer, type TransportCall } from '@toystore/contracts';
+import { ConnectionFailedError, type TransportResponse, type TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from './catalog-group-transport.js';
 
 type ScriptedResponse = number | Error;
@@ -36,7 +36,7 @@ function group(responses: readonly ScriptedResponse[]) {
   const transport = new CatalogGroupTransport({
     directory,
     connect: ({ id }) => ({
-      request: async ({ path }: TransportCall): Promise<TransportAnswer> => {
+      request: async ({ path }: TransportCall): Promise<TransportResponse> => {
         const response = responses[called.push(`${id} ${path}`) - 1] as ScriptedResponse;
         if (response instanceof Error) throw response;
         return { status: response, headers: {}, body: Buffer.alloc(0) };

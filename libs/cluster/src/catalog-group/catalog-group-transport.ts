@@ -12,7 +12,7 @@ import {
   ConnectionFailedError,
   DeadlineExceededError,
   type HttpTransport,
-  type TransportAnswer,
+  type TransportResponse,
   type TransportCall,
 } from '@toystore/contracts';
 
@@ -40,7 +40,7 @@ export class CatalogGroupTransport implements HttpTransport {
 
   constructor(private readonly options: CatalogGroupTransportOptions) {}
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportResponse> {
     const target = { method: call.method, path: call.path, receiver: 'catalog' };
     const deadline = performance.now() + call.deadlineMs;
     const options: CallOptions = {

@@ -1,7 +1,8 @@
 import { open, readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidOptionsError } from '@quorumkit/leader';
-import { readTextFile, requireNotRetired } from '@toystore/service';
+import { requireNotRetired } from '@toystore/service';
+import { readTextFile } from '@toystore/service/settings';
 import { requireNoLossMarker } from '../lost-files/loss-marker.js';
 import { type LogServer, storeEngine, type StoreEngineSettings } from './store-engine.js';
 

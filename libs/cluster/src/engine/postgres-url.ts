@@ -1,4 +1,4 @@
-import { readTextFile } from '@toystore/service';
+import { readTextFile } from '@toystore/service/settings';
 import type { EngineAccess } from './engine-access.js';
 
 /**

@@ -9,7 +9,7 @@ import {
   SERVICE_SETTINGS,
   type ServiceSettings,
 } from '@toystore/service';
-import { callStreamPath, callStreamPurpose } from '../streams/stream-transport.js';
+import { callStreamPath, callStreamPurpose } from '../calls/stream-transport.js';
 import { traceRequests } from '../tracing/call-spans.js';
 
 /** How long pending calls may take to finish at shutdown before their persistent connection is closed, in ms. */

@@ -1,10 +1,11 @@
 import { HttpService } from '@nestjs/axios';
 import { Inject, Injectable } from '@nestjs/common';
 import { lookUpHost } from '@quorumkit/leader/internal';
-import { AxiosTransport, type HttpTransport } from '@toystore/contracts';
+import type { HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
-import { ReadStream } from '../streams/read-stream.js';
-import { StreamTransport, type StreamTransportOptions } from '../streams/stream-transport.js';
+import { AxiosTransport } from '../calls/axios-transport.js';
+import { ReadStream } from '../calls/read-stream.js';
+import { StreamTransport, type StreamTransportOptions } from '../calls/stream-transport.js';
 
 export interface Peer {
   readonly id: string;

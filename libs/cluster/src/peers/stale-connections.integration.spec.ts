@@ -4,7 +4,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { HttpService } from '@nestjs/axios';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { LeaderDirectory } from '@quorumkit/leader';
-import { AxiosTransport } from '@toystore/contracts';
+import { AxiosTransport } from '../calls/axios-transport.js';
 import { CatalogGroupTransport } from '../catalog-group/catalog-group-transport.js';
 
 describe('calls to a peer whose open connections have become useless', () => {

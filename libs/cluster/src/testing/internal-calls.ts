@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { TransportAnswer, TransportCall } from '@toystore/contracts';
+import type { TransportResponse, TransportCall } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { signFor } from '@toystore/service/testing';
-import { StreamTransport } from '../streams/stream-transport.js';
+import { StreamTransport } from '../calls/stream-transport.js';
 
 export interface InjectedCall {
   readonly method: TransportCall['method'];
@@ -33,7 +33,7 @@ export async function injectSigned(app: NestFastifyApplication, call: InjectedCa
 }
 
 /** Sends one call to a listening application over a real `StreamTransport` connection, as the process `caller`. */
-export async function callOnStream(app: NestFastifyApplication, call: InjectedCall): Promise<TransportAnswer> {
+export async function callOnStream(app: NestFastifyApplication, call: InjectedCall): Promise<TransportResponse> {
   const transport = new StreamTransport({
     baseUrl: await app.getUrl(),
     receiver: app.get<ServiceSettings>(SERVICE_SETTINGS).nodeId,

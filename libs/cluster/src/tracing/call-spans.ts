@@ -13,7 +13,7 @@ import {
   catalogRoutes,
   frontendRoutes,
   orderRoutes,
-  type TransportAnswer,
+  type TransportResponse,
   type TransportCall,
 } from '@toystore/contracts';
 import { isTracing, tracer } from '@toystore/domain/tracing';
@@ -28,8 +28,8 @@ interface Call {
 export function traceCall(
   call: TransportCall,
   receiver: string,
-  send: (call: TransportCall) => Promise<TransportAnswer>,
-): Promise<TransportAnswer> {
+  send: (call: TransportCall) => Promise<TransportResponse>,
+): Promise<TransportResponse> {
   const started = startSpan(call, SpanKind.CLIENT, context.active());
   if (started === undefined) return send(call);
   const { span, inside } = started;

@@ -1,4 +1,4 @@
-import type { TransportAnswer } from '../transport/http-transport.js';
+import type { TransportResponse } from '../transport/http-transport.js';
 
 type Members = Readonly<Record<string, unknown>>;
 
@@ -16,7 +16,7 @@ export interface AssignmentResponse {
 const messageLengthMax = 200;
 
 /** Reads a response whatever its `Content-Type` is, with or without the `data` and `error` envelopes. */
-export function readAssignmentResponse({ status, body }: TransportAnswer): AssignmentResponse {
+export function readAssignmentResponse({ status, body }: TransportResponse): AssignmentResponse {
   const text = body.toString('utf8');
   const document = parseJson(text);
   const { data, error } = membersOf(document);

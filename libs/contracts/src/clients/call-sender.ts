@@ -1,4 +1,4 @@
-import type { HttpTransport, TransportAnswer, TransportCall } from '../transport/http-transport.js';
+import type { HttpTransport, TransportResponse, TransportCall } from '../transport/http-transport.js';
 import type { CallTarget } from '../transport/transport-error.js';
 
 /** The default deadline for a call of a typed client, in ms. */
@@ -16,7 +16,7 @@ export interface CallOptions {
 
 /** A response, with the call that it belongs to. */
 export interface Exchanged {
-  readonly response: TransportAnswer;
+  readonly response: TransportResponse;
   readonly target: CallTarget;
 }
 

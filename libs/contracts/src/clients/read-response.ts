@@ -1,6 +1,6 @@
 import type { ProblemCode } from '../problem/problem-types.js';
 import { problemCodeOf } from '../problem/problem-types.js';
-import type { TransportAnswer } from '../transport/http-transport.js';
+import type { TransportResponse } from '../transport/http-transport.js';
 import { type CallTarget, UnexpectedAnswerError } from '../transport/transport-error.js';
 import { parseResponse } from '../validation/parse-dto.js';
 import type { MessageClass } from '../validation/property-spec.js';
@@ -26,7 +26,11 @@ export interface ProblemResponse {
 const wholeSeconds = /^[0-9]{1,6}$/;
 
 /** Parses the body of a successful response and drops unknown fields. Throws `UnexpectedAnswerError` if it is invalid. */
-export function readMessage<T extends object>(type: MessageClass<T>, response: TransportAnswer, target: CallTarget): T {
+export function readMessage<T extends object>(
+  type: MessageClass<T>,
+  response: TransportResponse,
+  target: CallTarget,
+): T {
   const parsed = parseResponse(type, parseBody(response, target));
   if (parsed.ok) return parsed.value;
   const reason = parsed.problems.map(({ pointer, detail }) => `${pointer || 'the body'} ${detail}`).join('; ');
@@ -34,7 +38,7 @@ export function readMessage<T extends object>(type: MessageClass<T>, response: T
 }
 
 /** Parses an error response. If the body is not a problem document, the result still has the status. */
-export function readProblem(response: TransportAnswer): ProblemResponse {
+export function readProblem(response: TransportResponse): ProblemResponse {
   const members = problemMembers(response);
   const detail = members['detail'];
   return {
@@ -71,7 +75,7 @@ export function textMember(problem: ProblemResponse, name: string): string | und
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
 
-function parseBody(response: TransportAnswer, target: CallTarget): unknown {
+function parseBody(response: TransportResponse, target: CallTarget): unknown {
   try {
     return JSON.parse(response.body.toString('utf8'));
   } catch (cause) {
@@ -84,7 +88,7 @@ function parseBody(response: TransportAnswer, target: CallTarget): unknown {
   }
 }
 
-function problemMembers(response: TransportAnswer): Record<string, unknown> {
+function problemMembers(response: TransportResponse): Record<string, unknown> {
   const type = response.headers['content-type'];
   if (typeof type !== 'string' || !/^application\/(?:problem\+)?json\b/.test(type)) return {};
   try {
@@ -96,7 +100,7 @@ function problemMembers(response: TransportAnswer): Record<string, unknown> {
   }
 }
 
-function retryAfterMsOf(response: TransportAnswer): number | undefined {
+function retryAfterMsOf(response: TransportResponse): number | undefined {
   const value = response.headers['retry-after'];
   return typeof value === 'string' && wholeSeconds.test(value) ? Number(value) * 1000 : undefined;
 }

@@ -1,4 +1,4 @@
-import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from '../transport/http-transport.js';
+import type { HttpTransport, TransportResponse, TransportCall, TransportOptions } from '../transport/http-transport.js';
 import {
   errorBeforeSending,
   prepareCall,
@@ -34,7 +34,7 @@ export class MemoryTransport implements HttpTransport {
     this.options = { ...options, baseUrl: 'http://memory', receiver };
   }
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportResponse> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.receiver };
     const error = errorBeforeSending(call, target, { isClosed: this.isClosed });
     if (error !== undefined) throw error;
@@ -47,7 +47,7 @@ export class MemoryTransport implements HttpTransport {
     call: TransportCall,
     { body, headers }: PreparedCall,
     target: CallTarget,
-  ): Promise<TransportAnswer> {
+  ): Promise<TransportResponse> {
     const seen: SeenCall = { method: call.method, path: call.path, headers, body: Buffer.from(body ?? []) };
     this.calls.push(seen);
     const response = await this.peer(seen);
@@ -73,7 +73,7 @@ export class MemoryTransport implements HttpTransport {
     this.isClosed = true;
   }
 
-  private bounded(response: TransportAnswer, target: CallTarget): TransportAnswer {
+  private bounded(response: TransportResponse, target: CallTarget): TransportResponse {
     const bytesMax = this.options.answerBytesMax ?? responseBytesMaxDefault;
     if (response.body.length <= bytesMax) return response;
     throw new UnexpectedAnswerError(target, {

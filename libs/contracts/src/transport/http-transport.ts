@@ -14,7 +14,7 @@ export interface TransportCall {
 }
 
 /** A complete response with any status. */
-export interface TransportAnswer {
+export interface TransportResponse {
   readonly status: number;
   /** Response headers with lower-case names. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -54,9 +54,8 @@ export interface TransportOptions {
 /**
  * Sends requests to one peer over keep-alive connections.
  *
- * The services use `AxiosTransport`, which is based on Nest's `HttpService`. The tools use
- * `UndiciTransport`, and tests use `MemoryTransport` from `./testing`. All of them pass the same conformance suite, and
- * give these guarantees:
+ * Use `UndiciTransport`, or in tests `MemoryTransport` from `./testing`. The store's services have transports of their
+ * own, which use Nest's `HttpService`. All of them pass the same conformance suite, and give these guarantees:
  *
  * - `request` resolves for every HTTP status. Redirects are returned, not followed.
  * - `request` rejects with a `TransportError`, whose `definite` is true if the peer certainly did not execute the call.
@@ -64,7 +63,7 @@ export interface TransportOptions {
  *   transport signs it again and retries it once.
  */
 export interface HttpTransport {
-  request(call: TransportCall): Promise<TransportAnswer>;
+  request(call: TransportCall): Promise<TransportResponse>;
   /** Closes the connections. Calls in flight fail with `definite: false`: the peer may have executed them. */
   close(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import type { TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
+import type { TransportResponse, TransportCall, TransportOptions } from './http-transport.js';
 import {
   CallAbortedError,
   type CallTarget,
@@ -46,7 +46,7 @@ export function prepareCall(call: TransportCall, { sign, receiver }: TransportOp
 export function prepareRetry(
   call: TransportCall,
   { sign, receiver }: TransportOptions,
-  rejection: TransportAnswer['headers'],
+  rejection: TransportResponse['headers'],
 ): PreparedCall | undefined {
   if (sign === undefined) return undefined;
   const body = typeof call.body === 'string' ? Buffer.from(call.body) : call.body;

@@ -1,4 +1,4 @@
-import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
+import type { HttpTransport, TransportResponse, TransportCall, TransportOptions } from './http-transport.js';
 import {
   errorBeforeSending,
   longestTimerMs,
@@ -55,7 +55,7 @@ export class UndiciTransport implements HttpTransport {
     });
   }
 
-  request(call: TransportCall): Promise<TransportAnswer> {
+  request(call: TransportCall): Promise<TransportResponse> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.options.receiver };
     const error = errorBeforeSending(call, target);
     if (error !== undefined) return Promise.reject(error);
@@ -86,7 +86,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   private readonly chunks: Buffer[] = [];
   private controller: Dispatcher.DispatchController | undefined;
   private status = 0;
-  private headers: TransportAnswer['headers'] = {};
+  private headers: TransportResponse['headers'] = {};
   private bytes = 0;
   private settled = false;
   private isRepeated = false;
@@ -95,12 +95,12 @@ class Exchange implements Dispatcher.DispatchHandler {
     private readonly target: CallTarget,
     private readonly call: TransportCall,
     private readonly bytesMax: number,
-    private readonly resolve: (response: TransportAnswer) => void,
+    private readonly resolve: (response: TransportResponse) => void,
     private readonly reject: (error: TransportError) => void,
     /**
      * After a 401, re-signs the call for its `WWW-Authenticate` challenge and resends it. False if that cannot help.
      */
-    private readonly resend: (rejection: TransportAnswer['headers']) => boolean,
+    private readonly resend: (rejection: TransportResponse['headers']) => boolean,
   ) {
     this.timer = setTimeout(this.onDeadline, Math.min(call.deadlineMs, longestTimerMs));
     call.signal?.addEventListener('abort', this.onAbort, { once: true });
@@ -115,7 +115,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   onResponseStart(
     _controller: Dispatcher.DispatchController,
     status: number,
-    headers: TransportAnswer['headers'],
+    headers: TransportResponse['headers'],
   ): void {
     this.status = status;
     this.headers = headers;

@@ -1,4 +1,4 @@
-import type { Lesson, Rule } from '@toystore/contracts/recording';
+import type { Lesson, Rule } from '../recording/index.js';
 
 /**
  * A response to the page that demonstrates the protocol's safety rules. The search for a simulated run that fails

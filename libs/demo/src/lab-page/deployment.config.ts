@@ -1,4 +1,4 @@
-import { withoutSettingsFiles } from '@toystore/contracts/settings';
+import { withoutSettingsFiles } from '@toystore/service/settings';
 
 /** What has started the frontend, which determines whether the page's buttons can reach a lab, and how. */
 export type Deployment = 'lab' | 'lab-in-container' | 'containers' | 'services';

@@ -11,7 +11,7 @@ const folders = {
   player: own('player'),
   picture: own('picture'),
   control: ['dist/browser/control/'],
-  recording: ['../contracts/dist/recording/'],
+  recording: ['dist/browser/recording/'],
 };
 type Folder = keyof typeof folders;
 

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import type { Lesson } from '@toystore/contracts/recording';
+import type { Lesson } from '../recording/index.js';
 import { Lessons } from './lessons.js';
 import { simulatorRules } from './simulator-rules.js';
 

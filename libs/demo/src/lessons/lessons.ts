@@ -1,4 +1,4 @@
-import type { Lesson, Rule } from '@toystore/contracts/recording';
+import type { Lesson, Rule } from '../recording/index.js';
 import type { LessonsResponse } from '../control/lessons-response.js';
 
 /**

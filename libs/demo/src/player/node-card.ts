@@ -1,4 +1,4 @@
-import type { RecordedNode } from '@toystore/contracts/recording';
+import type { RecordedNode } from '../recording/index.js';
 import { showLog } from '../picture/log-row.js';
 import { part, showText, showTexts } from '../picture/page-elements.js';
 import type { NodeState } from './run-state.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Happening } from '@toystore/contracts/recording';
+import type { Happening } from '../recording/index.js';
 import { RunState } from './run-state.js';
 
 function after(...events: Happening[]): RunState {

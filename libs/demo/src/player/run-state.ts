@@ -1,4 +1,4 @@
-import type { RecordedNode } from '@toystore/contracts/recording';
+import type { RecordedNode } from '../recording/index.js';
 import type { Message, PlayedEvent } from './timeline.js';
 
 export interface LogEntry {

@@ -1,4 +1,4 @@
-import type { RecordedNode, Recording } from '@toystore/contracts/recording';
+import type { RecordedNode, Recording } from '../recording/index.js';
 import { memberCard } from '../picture/member-card.js';
 import { byId, copyOf, element, part, showText } from '../picture/page-elements.js';
 import { nodesOf } from '../recording/index.js';

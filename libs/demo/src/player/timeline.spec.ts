@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { RecordedEvent } from '@toystore/contracts/recording';
+import type { RecordedEvent } from '../recording/index.js';
 import { differs, type Message, stepsOf, formatEvent } from './timeline.js';
 
 const note = (atMs: number, text: string): RecordedEvent => ({ atMs, kind: 'note', text });

@@ -1,4 +1,4 @@
-import type { RecordedEvent, Recording } from '@toystore/contracts/recording';
+import type { RecordedEvent, Recording } from '../recording/index.js';
 import { describeEvent } from '../recording/index.js';
 
 export type Message = Extract<RecordedEvent, { kind: 'message' }>;

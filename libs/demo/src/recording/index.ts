@@ -1,3 +1,12 @@
-// Browser code imports this file because it cannot resolve package names. The server responds with the files of
-// `@toystore/contracts/recording` in its place (see page-files.ts).
-export { describeEvent, nodesOf, readRecording, recordingLimits } from '@toystore/contracts/recording';
+export { describeEvent, nodesOf } from './describe-event.js';
+export type { Lesson, Rule } from './lesson.js';
+export { readRecording, type ReadRecording } from './read-recording.js';
+export {
+  type Happening,
+  type RecordedEvent,
+  type RecordedNode,
+  type Recording,
+  type RecordingHeader,
+  recordingLimits,
+} from './recording.js';
+export { writeRecording } from './write-recording.js';

@@ -1,4 +1,5 @@
-import { loadSettingsFiles, misspelledSettings, withoutSettingsFiles } from '@toystore/contracts/settings';
+import { misspelledSettings } from '../settings/misspelled-settings.js';
+import { loadSettingsFiles, withoutSettingsFiles } from '../settings/settings-files.js';
 import { JsonLogger } from '../log/json-logger.js';
 import { logLevels } from '../log/log-level.js';
 import type { Environment } from './read-config.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { holds } from './if-none-match.js';
+import { matchesEtag } from './if-none-match.js';
 
 describe('matching of the If-None-Match header', () => {
   it.each([
@@ -14,7 +14,7 @@ describe('matching of the If-None-Match header', () => {
   ])(
     'succeeds only if the header is * or lists the quoted ETag, weak or strong (ETag: "4.17", header: %s, match: %s)',
     (header, expected) => {
-      expect(holds(header, '"4.17"')).toBe(expected);
+      expect(matchesEtag(header, '"4.17"')).toBe(expected);
     },
   );
 });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { holds as matchesEtag } from './if-none-match.js';
+import { matchesEtag } from './if-none-match.js';
 
 /** A small file that is served from memory, and does not change while the process runs. */
 export interface StaticFile {

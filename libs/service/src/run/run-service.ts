@@ -7,7 +7,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { Readiness } from '../health/readiness.js';
 import { drainServer } from '../http/drain.js';
-import { listenerUrl } from '@toystore/contracts/settings';
+import { listenerUrl } from '../settings/listener-url.js';
 import { acceptBacklog } from '../http/request-queue.js';
 import { listenAlsoOn } from '../http/second-listener.js';
 import { markDraining } from '../http/server-factory.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Interrupts } from '@toystore/contracts';
+import { Interrupts } from '@toystore/service/interrupts';
 import { tourOf } from '@toystore/demo/tour';
 import { imageDataDir, isInImage } from '../installation/image.js';
 import { messageOf } from '../lab-error.js';

@@ -6,7 +6,7 @@ import {
   readEnvironmentFile,
   SettingsFileError,
   settingsFilesIn,
-} from '@toystore/contracts/settings';
+} from '@toystore/service/settings';
 import type { Environment } from '@toystore/service';
 import { LabError } from '../lab-error.js';
 import { containerSettings, type EnvironmentFile } from './environment-file.js';

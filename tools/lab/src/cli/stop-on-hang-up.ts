@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Interrupts } from '@toystore/contracts';
+import type { Interrupts } from '@toystore/service/interrupts';
 import { onHangUp } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
 import type { LocalStore } from '../store/local-store.js';

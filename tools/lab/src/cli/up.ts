@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { Interrupts } from '@toystore/contracts';
+import { Interrupts } from '@toystore/service/interrupts';
 import { serverProblem } from '../store/log-server.js';
 import { startStore } from '../store/start-store.js';
 import type { LocalStore } from '../store/local-store.js';

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { type KnownFrontend, type SettingsAudit } from '@toystore/contracts';
-import { listenerUrl } from '@toystore/contracts/settings';
+import { listenerUrl } from '@toystore/service/settings';
 import type { ServiceSpec } from '../topology/store-topology.js';
 import { queryFailedChecks } from './failed-checks.js';
 import { frontendCondition } from './frontend-availability.js';

@@ -2,7 +2,7 @@
 // one of its processes, or `--idle` for a target that only keeps the tasks that it depends on running.
 import 'reflect-metadata';
 import { fileURLToPath } from 'node:url';
-import { Interrupts } from '@toystore/contracts';
+import { Interrupts } from '@toystore/service/interrupts';
 import { endProcess } from '../cli/end-process.js';
 import { printFailure } from '../cli/output.js';
 import { asFileError } from '../file-error.js';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { listenerUrl, withoutSettingsFiles } from '@toystore/contracts/settings';
+import { listenerUrl, withoutSettingsFiles } from '@toystore/service/settings';
 import { areModulesWanted } from '@toystore/service/launch';
 import { type CatalogPort, type FrontendPorts, portBlock, type StoreSize } from './port-block.js';
 import type { StoreLink } from './store-links.js';

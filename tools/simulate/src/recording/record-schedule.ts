@@ -1,4 +1,4 @@
-import type { Recording } from '@toystore/contracts/recording';
+import type { Recording } from '@toystore/demo/recording';
 import type { Simulation } from '../campaign/campaign.js';
 import { Recorder } from './recorder.js';
 

@@ -1,4 +1,4 @@
-import { describeEvent, readRecording, recordingLimits, writeRecording } from '@toystore/contracts/recording';
+import { describeEvent, readRecording, recordingLimits, writeRecording } from '@toystore/demo/recording';
 import { Recorder } from './recorder.js';
 
 const header = { title: 'A run', world: 'virtual' } as const;

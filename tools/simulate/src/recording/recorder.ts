@@ -6,7 +6,7 @@ import {
   type Recording,
   type RecordingHeader,
   recordingLimits,
-} from '@toystore/contracts/recording';
+} from '@toystore/demo/recording';
 
 type Of<Kind extends Happening['kind']> = Omit<Extract<Happening, { kind: Kind }>, 'kind'>;
 

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { type Recording, writeRecording } from '@toystore/contracts/recording';
+import { type Recording, writeRecording } from '@toystore/demo/recording';
 import { type Command, InvalidArgumentError } from 'commander';
 import { UsageError } from '../command-line/usage-error.js';
 import { loadPlugin } from '../plugins.js';

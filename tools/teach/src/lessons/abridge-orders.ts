@@ -1,4 +1,4 @@
-import type { RecordedEvent } from '@toystore/contracts/recording';
+import type { RecordedEvent } from '@toystore/demo/recording';
 import type { Detail } from './small-world.js';
 
 /**

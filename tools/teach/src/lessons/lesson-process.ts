@@ -1,4 +1,4 @@
-import { type Recording, writeRecording } from '@toystore/contracts/recording';
+import { type Recording, writeRecording } from '@toystore/demo/recording';
 import { simulationCalled } from '@toystore/simulate/campaigns';
 import { isHeartbeat } from '../player/event-lines.js';
 import { recordSchedule } from '@toystore/simulate/recording/record-schedule';

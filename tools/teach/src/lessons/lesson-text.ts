@@ -1,4 +1,4 @@
-import { type Lesson, readRecording, type RecordedEvent, type Rule } from '@toystore/contracts/recording';
+import { type Lesson, readRecording, type RecordedEvent, type Rule } from '@toystore/demo/recording';
 import { timeOf, formatEvent } from '../player/event-lines.js';
 
 const timeWidth = timeOf({ atMs: 0 }).length + 2;

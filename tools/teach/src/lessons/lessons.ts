@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { Lesson, Rule } from '@toystore/contracts/recording';
+import type { Lesson, Rule } from '@toystore/demo/recording';
 import { campaignCalled } from '@toystore/simulate/campaigns';
 import { UsageError } from '@toystore/simulate/command-line/usage-error';
 import { mutantCalled } from '@toystore/simulate/mutants/choose';

@@ -1,4 +1,4 @@
-import { describeEvent, type RecordedEvent } from '@toystore/contracts/recording';
+import { describeEvent, type RecordedEvent } from '@toystore/demo/recording';
 import { isHeartbeat } from '../player/event-lines.js';
 import { Recorder } from '@toystore/simulate/recording/recorder';
 import { type RaftMove, smallRaft } from './small-raft.js';

@@ -1,4 +1,4 @@
-import type { RecordedEvent } from '@toystore/contracts/recording';
+import type { RecordedEvent } from '@toystore/demo/recording';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
 
 /** Kinds of Raft events that are left out of a recorded simulation unless the lesson asks to show them. */

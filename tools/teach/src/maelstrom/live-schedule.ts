@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '@quorumkit/raft/testing';
 import { calmNetwork, describeFault, OutsideFaults, type TimedFault } from '@quorumkit/raft/internal/testing';
-import type { Recording } from '@toystore/contracts/recording';
+import type { Recording } from '@toystore/demo/recording';
 import type { Breach } from '@toystore/simulate/campaign/campaign';
 import { UsageError } from '@toystore/simulate/command-line/usage-error';
 import { aimFault } from './aim-fault.js';

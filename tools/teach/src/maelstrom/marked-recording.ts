@@ -1,4 +1,4 @@
-import type { RecordedEvent, Recording } from '@toystore/contracts/recording';
+import type { RecordedEvent, Recording } from '@toystore/demo/recording';
 import type { Call } from './history.js';
 import { laneOf, packetOf, describePacket } from './packet.js';
 import { labelsOf, type StaleRead } from './stale-read.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { readRecording, writeRecording } from '@toystore/contracts/recording';
+import { readRecording, writeRecording } from '@toystore/demo/recording';
 import { Recorder } from '@toystore/simulate/recording/recorder';
 import type { Call } from './history.js';
 import { markStaleRead } from './marked-recording.js';

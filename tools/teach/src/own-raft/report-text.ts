@@ -1,5 +1,5 @@
 import { describeFault } from '@quorumkit/raft/internal/testing';
-import type { RecordedEvent } from '@toystore/contracts/recording';
+import type { RecordedEvent } from '@toystore/demo/recording';
 import { timeOf, formatEvent } from '../player/event-lines.js';
 import type { Finding } from './findings.js';
 import { ownRaftGuarantees, type OwnRaftGuarantee } from './guarantees.js';

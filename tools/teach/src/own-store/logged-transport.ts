@@ -1,5 +1,5 @@
 import { request, type IncomingMessage } from 'node:http';
-import type { HttpTransport, TransportAnswer, TransportCall } from '@toystore/contracts';
+import type { HttpTransport, TransportResponse, TransportCall } from '@toystore/contracts';
 
 const responseBytesMax = 1_000_000;
 const shownCharactersMax = 200;
@@ -14,7 +14,7 @@ export class LoggedTransport implements HttpTransport {
     private readonly log: (line: string) => void,
   ) {}
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportResponse> {
     const sent = [call.method, call.path, call.body].join(' ').trim();
     const signal = AbortSignal.timeout(Math.ceil(call.deadlineMs));
     try {
@@ -37,7 +37,7 @@ export class LoggedTransport implements HttpTransport {
   private async exchange(
     { method, path, headers = {}, body }: TransportCall,
     signal: AbortSignal,
-  ): Promise<TransportAnswer> {
+  ): Promise<TransportResponse> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const outgoing = request(this.url, { method, path, agent: false, signal }, resolve).on('error', reject);
       for (const [name, value] of Object.entries(headers))

@@ -1,4 +1,4 @@
-import { describeEvent, type RecordedEvent } from '@toystore/contracts/recording';
+import { describeEvent, type RecordedEvent } from '@toystore/demo/recording';
 
 /** A message that takes longer than this is printed with its arrival time. */
 const lateMs = 10;

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { text as textOf } from 'node:stream/consumers';
-import { readRecording, type Recording, recordingLimits } from '@toystore/contracts/recording';
+import { readRecording, type Recording, recordingLimits } from '@toystore/demo/recording';
 import { Command } from 'commander';
 import { UsageError } from '@toystore/simulate/command-line/usage-error';
 import { isHeartbeat, printable, timeOf, formatEvent } from './event-lines.js';

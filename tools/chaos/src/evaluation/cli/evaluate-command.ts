@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { Interrupts } from '@toystore/contracts';
+import { Interrupts } from '@toystore/service/interrupts';
 import { endProcess, LabError } from '@toystore/lab';
 import type { Command } from 'commander';
 import {

@@ -1,6 +1,6 @@
 import type { HttpResponse, HttpCall } from '@quorumkit/cache/internal/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
-import type { TransportAnswer, TransportCall } from '@toystore/contracts';
+import type { TransportResponse, TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from '@toystore/cluster';
 import { type Call, sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
@@ -18,7 +18,7 @@ export interface CatalogRequest<T> extends Pick<Call<T>, 'what' | 'summary' | 'd
 }
 
 type RoutedCall = TransportCall & Pick<CatalogRequest<unknown>, 'serve'>;
-type RoutedResponse = TransportAnswer & { readonly value: unknown };
+type RoutedResponse = TransportResponse & { readonly value: unknown };
 
 /**
  * Connects one simulated process to the catalog service. If the catalog has several replicas, it finds their leader

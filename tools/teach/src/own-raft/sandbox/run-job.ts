@@ -1,6 +1,6 @@
 import { PropertyViolation, runPlan, shrinkPlan, type SchedulePlan } from '@quorumkit/raft/testing';
 import { countedLogs, type ScheduleOutcome, type Workload } from '@quorumkit/raft/internal/testing';
-import type { Recording } from '@toystore/contracts/recording';
+import type { Recording } from '@toystore/demo/recording';
 import type { Breach } from '@toystore/simulate/campaign/campaign';
 import { recordCluster } from '@toystore/simulate/recording/record-cluster';
 import { Recorder } from '@toystore/simulate/recording/recorder';

@@ -4,7 +4,7 @@ import {
   ConnectionFailedError,
   DeadlineExceededError,
   type HttpTransport,
-  type TransportAnswer,
+  type TransportResponse,
   type TransportCall,
 } from '@toystore/contracts';
 import { isTracing } from '@toystore/domain/tracing';
@@ -59,11 +59,11 @@ export class StreamTransport implements HttpTransport {
     });
   }
 
-  request(call: TransportCall): Promise<TransportAnswer> {
+  request(call: TransportCall): Promise<TransportResponse> {
     return isTracing ? traceCall(call, this.options.receiver, (traced) => this.route(traced)) : this.route(call);
   }
 
-  private route(call: TransportCall): Promise<TransportAnswer> {
+  private route(call: TransportCall): Promise<TransportResponse> {
     const { takes, http } = this.options;
     // A stream that keeps responding is alive, and its peer is only busy. A new connection would add to that load.
     const isSuspect = call.isRepeat === true && performance.now() - this.respondedAt >= silenceRange.minMs;
@@ -92,7 +92,7 @@ export class StreamTransport implements HttpTransport {
     await this.options.http.close();
   }
 
-  private send(call: TransportCall): Promise<TransportAnswer> {
+  private send(call: TransportCall): Promise<TransportResponse> {
     const { method, path, headers = {}, body = nothing, deadlineMs, signal } = call;
     const target = { method, path, receiver: this.options.receiver };
     const startedAt = performance.now();
@@ -122,7 +122,7 @@ export class StreamTransport implements HttpTransport {
           this.silentSince = this.respondedAt = performance.now();
           this.abandonedMs = 0;
           this.silence.responded(this.silentSince - startedAt);
-          const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
+          const [status, responseHeaders] = JSON.parse(head) as [number, TransportResponse['headers']];
           resolve({ status, headers: responseHeaders, body: response });
         },
         failed: (cause) => {

@@ -1,10 +1,19 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
 import type { LookupFunction } from 'node:net';
-
-import type { AxiosInstance, AxiosRequestConfig } from 'axios';
-
-import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
+import type { HttpService } from '@nestjs/axios';
+import {
+  CallAbortedError,
+  type CallTarget,
+  ConnectionFailedError,
+  DeadlineExceededError,
+  type HttpTransport,
+  type TransportCall,
+  type TransportError,
+  type TransportOptions,
+  type TransportResponse,
+  UnexpectedAnswerError,
+} from '@toystore/contracts';
 import {
   errorBeforeSending,
   longestTimerMs,
@@ -13,22 +22,15 @@ import {
   type PreparedCall,
   prepareRetry,
   responseBytesMaxDefault,
-} from './prepare-call.js';
-import {
-  CallAbortedError,
-  type CallTarget,
-  ConnectionFailedError,
-  DeadlineExceededError,
-  type TransportError,
-  UnexpectedAnswerError,
-} from './transport-error.js';
+} from '@toystore/contracts/prepare-call';
+import type { AxiosRequestConfig } from 'axios';
 
 export interface AxiosTransportOptions extends TransportOptions {
   /** The maximum number of connections to the peer. Default 16. */
   readonly connections?: number;
   /** Resolves the peer's host name. Default: `dns.lookup`. */
   readonly lookup?: LookupFunction;
-  /** @internal Called when the idle connections are closed, because they may be dead. */
+  /** Called when the idle connections are closed, because they may be dead. */
   readonly onStale?: () => void;
 }
 
@@ -59,8 +61,7 @@ export class AxiosTransport implements HttpTransport {
   private isClosed = false;
 
   constructor(
-    // Naming `HttpService` here would fail the type check of applications without the optional `@nestjs/axios`.
-    private readonly httpService: { readonly axiosRef: AxiosInstance },
+    private readonly httpService: HttpService,
     private readonly options: AxiosTransportOptions,
   ) {
     this.origin = originOf(options.baseUrl);
@@ -71,7 +72,7 @@ export class AxiosTransport implements HttpTransport {
     this.repeatAgent = new this.protocol.Agent(pool);
   }
 
-  async request(call: TransportCall): Promise<TransportAnswer> {
+  async request(call: TransportCall): Promise<TransportResponse> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.options.receiver };
     const error = errorBeforeSending(call, target, { isClosed: this.isClosed });
     if (error !== undefined) throw error;
@@ -112,15 +113,15 @@ export class AxiosTransport implements HttpTransport {
     this.repeatAgent.destroy();
   }
 
-  /** @internal If one connection is dead or leads to another process, the others probably do the same. */
+  /** If one connection is dead or leads to another process, the others probably do the same. */
   closeIdleConnections(): void {
     for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
     this.options.onStale?.();
   }
 
-  private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportAnswer> {
+  private async send(call: TransportCall, prepared: PreparedCall, exchange: Exchange): Promise<TransportResponse> {
     const reply = await this.httpService.axiosRef.request<Buffer>(this.configOf(call, prepared, exchange));
-    return { status: reply.status, headers: reply.headers as TransportAnswer['headers'], body: reply.data };
+    return { status: reply.status, headers: reply.headers as TransportResponse['headers'], body: reply.data };
   }
 
   private errorOf(

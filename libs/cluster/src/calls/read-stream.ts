@@ -1,17 +1,16 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpService } from '@nestjs/axios';
 import {
-  AxiosTransport,
-  type AxiosTransportOptions,
   CallAbortedError,
   ConnectionFailedError,
   DeadlineExceededError,
   type HttpTransport,
-  type TransportAnswer,
+  type TransportResponse,
   type TransportCall,
   UnexpectedAnswerError,
 } from '@toystore/contracts';
 import { AxiosError, type AxiosRequestConfig, type AxiosResponse, type InternalAxiosRequestConfig } from 'axios';
+import { AxiosTransport, type AxiosTransportOptions } from './axios-transport.js';
 import { StreamTransport, type StreamTransportOptions } from './stream-transport.js';
 
 interface ReadStreamOptions extends AxiosTransportOptions, Pick<StreamTransportOptions, 'self' | 'deriveKey'> {
@@ -41,7 +40,7 @@ export class ReadStream implements HttpTransport {
     this.origin = new URL(options.baseUrl).origin;
   }
 
-  request(call: TransportCall): Promise<TransportAnswer> {
+  request(call: TransportCall): Promise<TransportResponse> {
     const isRead = call.method === 'GET' && call.path.startsWith(this.options.pathPrefix) && call.isRepeat !== true;
     return isRead && !this.needsHttp && this.stream.isReady ? this.read(call) : this.http.request(call);
   }
@@ -61,7 +60,7 @@ export class ReadStream implements HttpTransport {
   }
 
   /** Omits the signature and the settings for HTTP, which cost a fifth of a read's throughput. */
-  private async read(call: TransportCall): Promise<TransportAnswer> {
+  private async read(call: TransportCall): Promise<TransportResponse> {
     const request: AxiosRequestConfig = {
       method: 'get',
       url: this.origin + call.path,
@@ -78,7 +77,7 @@ export class ReadStream implements HttpTransport {
     };
     try {
       const { status, headers, data } = await this.httpService.axiosRef.request<Buffer>(request);
-      return { status, headers: headers as TransportAnswer['headers'], body: data };
+      return { status, headers: headers as TransportResponse['headers'], body: data };
     } catch (error) {
       const { cause } = Object(error) as Error;
       if (cause instanceof DeadlineExceededError) this.http.closeIdleConnections();
@@ -88,7 +87,7 @@ export class ReadStream implements HttpTransport {
   }
 
   /** Sends the call with the headers of `config`, which include the application's default headers. */
-  private send(call: TransportCall, config: InternalAxiosRequestConfig): Promise<TransportAnswer> {
+  private send(call: TransportCall, config: InternalAxiosRequestConfig): Promise<TransportResponse> {
     const headers: Record<string, string> = {};
     for (const [name, value] of Object.entries(config.headers.toJSON(true)))
       headers[name.toLowerCase()] = String(value);

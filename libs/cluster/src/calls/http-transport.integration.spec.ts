@@ -1,15 +1,16 @@
 import { HttpService } from '@nestjs/axios';
 import { describe, expect, it } from '@jest/globals';
+import { type HttpTransport, type TransportOptions, UndiciTransport } from '@toystore/contracts';
+import {
+  describeHttpTransport,
+  LoopbackPeer,
+  MemoryTransport,
+  type PeerAnswer,
+  type SeenCall,
+  type TransportSetup,
+} from '@toystore/contracts/testing';
 import axios, { AxiosError } from 'axios';
-
-import { LoopbackPeer } from '../testing/loopback-peer.js';
-import { MemoryTransport } from '../testing/memory-transport.js';
-import type { PeerAnswer, SeenCall } from '../testing/scripted-peer.js';
-import { describeHttpTransport, type TransportSetup } from '../testing/transport-conformance.js';
-
 import { AxiosTransport } from './axios-transport.js';
-import type { HttpTransport, TransportOptions } from './http-transport.js';
-import { UndiciTransport } from './undici-transport.js';
 
 const overLoopback =
   (create: (options: TransportOptions) => HttpTransport): TransportSetup =>
