@@ -259,11 +259,14 @@ function takeOver(
 
 function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, retryDelayMaxMs, historyMax }: JobPolicy): void {
   const { state } = draft;
-  const policy = { retries, retryDelayMs, retryDelayMaxMs, historyMax };
-  const isSame = Object.entries(policy).every(([field, value]) => state[field as keyof typeof policy] === value);
+  const isSame =
+    state.retries === retries &&
+    state.retryDelayMs === retryDelayMs &&
+    state.retryDelayMaxMs === retryDelayMaxMs &&
+    state.historyMax === historyMax;
   // A schedule that release 0.1.2 has stored may have `absentSince`, so that field is cleared too.
   if (isSame && state.absentSince === undefined) return;
-  draft.set({ ...policy, absentSince: undefined });
+  draft.set({ retries, retryDelayMs, retryDelayMaxMs, historyMax, absentSince: undefined });
   draft.endWaiting(({ attempt }) => attempt > retries, 'cancelled');
 }
 

@@ -1,4 +1,5 @@
 import type { HandlerPolicy } from '../core/decide-job.js';
+import { RecordQueue } from './record-queue.js';
 
 /** The state of one schedule with respect to the concurrency limit of its `@LeaderJob` handler. */
 export interface SlotUse {
@@ -24,16 +25,16 @@ export function overrunsMaxOf({ concurrency, overrunsMax }: HandlerPolicy): numb
 export class HandlerSlots {
   readonly running = new Set<string>();
   readonly overrunning = new Set<string>();
-  /** The schedules that are queued by the concurrency limit, oldest first, with the time at which each was queued. */
-  readonly queue = new Map<string, number>();
-  /** The schedules with a due run that is blocked by their own timed-out call, and since when. Oldest first. */
-  readonly blocked = new Map<string, number>();
+  /** The schedules that are queued by the concurrency limit. */
+  readonly queue = new RecordQueue();
+  /** The schedules with a due run that is blocked by their own timed-out call. */
+  readonly blocked = new RecordQueue();
   /** Orders the handlers by when each last started a run from its `queue`. */
   lastTurn = 0;
 
   /** The schedule that has waited longest. */
   get next(): string | undefined {
-    return this.queue.keys().next().value;
+    return this.queue.first?.name;
   }
 
   mayStart(name: string, handler: HandlerPolicy): boolean {
@@ -48,9 +49,9 @@ export class HandlerSlots {
     else this.running.delete(name);
     if (isOverrunning) this.overrunning.add(name);
     else this.overrunning.delete(name);
-    if (needsSlot) this.queue.set(name, this.queue.get(name) ?? now);
+    if (needsSlot) this.queue.add(name, now);
     else this.queue.delete(name);
-    if (isBlocked) this.blocked.set(name, this.blocked.get(name) ?? now);
+    if (isBlocked) this.blocked.add(name, now);
     else this.blocked.delete(name);
   }
 }

@@ -2,6 +2,7 @@ import { type JobDecision, nextDecisionAt } from '../core/decide-job.js';
 import { type JobState, runningRowOf } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
 import { HandlerSlots } from './handler-slots.js';
+import { RecordQueue } from './record-queue.js';
 import { RoundRobinQueue } from './round-robin-queue.js';
 import { WakeTimes } from './wake-times.js';
 
@@ -32,7 +33,7 @@ export class JobAgenda {
   private readonly slots = new Map<string, HandlerSlots>();
   private readonly active = new Set<string>();
   /** The schedules that have no due time or unfinished run left, oldest first. */
-  private readonly retired = new Set<string>();
+  private readonly retired = new RecordQueue();
 
   /** @param schedulesMax - The maximum number of active schedules, and also of finished ones that are retained. */
   constructor(private readonly schedulesMax: number) {}
@@ -51,7 +52,7 @@ export class JobAgenda {
 
   /** The oldest retired schedule (one with no runs left), if there are more than `schedulesMax` of them. */
   get surplus(): string | undefined {
-    return this.retired.size > this.schedulesMax ? this.retired.values().next().value : undefined;
+    return this.retired.size > this.schedulesMax ? this.retired.first?.name : undefined;
   }
 
   add(names: Iterable<string>, now: number): void {
@@ -102,7 +103,7 @@ export class JobAgenda {
     const isRunning = !isOverrunning && (isBusy || runningRowOf(state) !== undefined);
     this.slotsOf(job).set(name, { isRunning, isOverrunning, needsSlot, isBlocked }, now);
     const isRetired = state?.retiredAt !== undefined;
-    if (isRetired) this.retired.add(name);
+    if (isRetired) this.retired.add(name, now);
     else this.retired.delete(name);
     if (state !== null && !isRetired) this.active.add(name);
     else this.active.delete(name);

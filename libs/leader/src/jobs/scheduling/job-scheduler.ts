@@ -385,6 +385,11 @@ export class JobScheduler {
       ({ request }) => request.kind === 'schedule' && (declared !== undefined || request.caller?.declaresHandler),
     );
     if (needsHandler && this.handlerIn(round, job) === undefined) this.addHandler(round, job);
+    const { ended, runningAt } = this.updateOfAttempt(
+      name,
+      runningRowOf(ledger.jobs.get(name)?.state),
+      round.leader.now,
+    );
     const decision = decideJob(round.leader, {
       handler: id === undefined ? undefined : this.handlerIn(round, job),
       isOverrunning: this.own.isOverrunning(name),
@@ -395,12 +400,13 @@ export class JobScheduler {
       queuedSince: this.agenda.queuedSince(name),
       inheritedLateFrom: this.inheritedLateFrom.get(job) ?? 0,
       hasRoom: this.agenda.hasRoom,
-      ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
+      ended,
+      runningAt,
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
       hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
       requests: pendingRequests.map(({ request }) => request),
     });
-    this.addToRound(round, { ...decision, change: amend(decision.change), name, pendingRequests });
+    this.addToRound(round, Object.assign(decision, { change: amend(decision.change), name, pendingRequests }));
   }
 
   /** Returns the handler's state, including the changes collected so far for the next log entry. */

@@ -1,12 +1,13 @@
 import { targetOf } from '../core/record-name.js';
+import { RecordQueue } from './record-queue.js';
 
 /**
  * A queue of record names in which the jobs take turns. The schedules of one handler share its turn, and keep the order
  * in which they were added.
  */
 export class RoundRobinQueue {
-  /** For each job, in the order of their turns: its queued records, and when each was added. */
-  private readonly jobs = new Map<string, Map<string, number>>();
+  /** The queued records of each job, in the order of the jobs' turns. */
+  private readonly jobs = new Map<string, RecordQueue>();
 
   get isEmpty(): boolean {
     return this.jobs.size === 0;
@@ -15,13 +16,14 @@ export class RoundRobinQueue {
   /** Adds a record. One that is already queued keeps its position and its time. */
   add(name: string, at: number): void {
     const { job } = targetOf(name);
-    const records = this.jobs.get(job) ?? new Map<string, number>();
-    this.jobs.set(job, records.set(name, records.get(name) ?? at));
+    const records = this.jobs.get(job) ?? new RecordQueue();
+    records.add(name, at);
+    this.jobs.set(job, records);
   }
 
   /** Returns Infinity if the record is not queued. */
   addedAt(name: string): number {
-    return this.jobs.get(targetOf(name).job)?.get(name) ?? Infinity;
+    return this.jobs.get(targetOf(name).job)?.addedAt(name) ?? Infinity;
   }
 
   /** Returns the first record of the job whose turn it is, and ends that turn. The record stays queued. */
@@ -31,7 +33,7 @@ export class RoundRobinQueue {
     const [current, records] = first;
     this.jobs.delete(current);
     this.jobs.set(current, records);
-    return records.keys().next().value;
+    return records.first?.name;
   }
 
   delete(name: string): void {

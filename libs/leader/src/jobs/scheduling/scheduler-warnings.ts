@@ -70,8 +70,8 @@ export class SchedulerWarnings {
     const now = this.ports.clock.epochMs();
     const of = `of job ${JSON.stringify(job)}`;
     const overrunsMax = overrunsMaxOf(handler);
-    const [queuedAt = now] = queue.values();
-    const [[name, blockedAt] = [job, now]] = blocked;
+    const queuedAt = queue.first?.addedAt ?? now;
+    const { name = job, addedAt: blockedAt = now } = blocked.first ?? {};
     const advice = 'Make the method end when its signal is aborted, or restart this instance';
     if (queue.size > 0 && overrunning.size > overrunsMax)
       this.log(
