@@ -15,6 +15,7 @@ const boundaries = [
   { sourceTag: 'scope:quorumkit', onlyDependOnLibsWithTags: ['scope:quorumkit'] },
   { sourceTag: 'layer:nest', onlyDependOnLibsWithTags: ['layer:pure', 'layer:nest'] },
   { sourceTag: 'layer:contracts', onlyDependOnLibsWithTags: [] },
+  { sourceTag: 'layer:harness', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:report', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'layer:service', onlyDependOnLibsWithTags: ['layer:contracts'] },
   { sourceTag: 'layer:toy-list', onlyDependOnLibsWithTags: ['layer:contracts'] },
@@ -31,6 +32,15 @@ const boundaries = [
   { sourceTag: 'type:e2e', onlyDependOnLibsWithTags: ['type:lib', 'type:tool'] },
   { sourceTag: 'scope:toystore', onlyDependOnLibsWithTags: ['scope:toystore', 'scope:quorumkit'] },
 ];
+
+const boundaryOptions = {
+  enforceBuildableLibDependency: true,
+  banTransitiveDependencies: false,
+  // These packages may be imported both statically and dynamically, because the entry points for database servers, the
+  // demo and the parser's worker are loaded on demand.
+  checkDynamicDependenciesExceptions: ['@quorumkit/leader', '@toystore/demo', '@toystore/toy-list'],
+  depConstraints: boundaries,
+};
 
 const noAmbient = [
   'Date',
@@ -72,18 +82,7 @@ export default tseslint.config(
   {
     plugins: { '@nx': nx },
     rules: {
-      '@nx/enforce-module-boundaries': [
-        'error',
-        {
-          enforceBuildableLibDependency: true,
-          banTransitiveDependencies: false,
-          allow: [],
-          // These packages may be imported both statically and dynamically, because the entry points for database
-          // servers, the demo and the parser's worker are loaded on demand.
-          checkDynamicDependenciesExceptions: ['@quorumkit/leader', '@toystore/demo', '@toystore/toy-list'],
-          depConstraints: boundaries,
-        },
-      ],
+      '@nx/enforce-module-boundaries': ['error', boundaryOptions],
       '@typescript-eslint/no-explicit-any': 'error',
       '@typescript-eslint/consistent-type-imports': 'off',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
@@ -103,6 +102,11 @@ export default tseslint.config(
   {
     files: ['**/*.spec.ts', '**/*.e2e-spec.ts'],
     rules: { 'max-lines': 'off' },
+  },
+  {
+    // The tests of every project may use the harness. The source of a library or a service may not.
+    files: ['**/*.spec.ts', '**/test/**/*.ts', '**/testing/**/*.ts'],
+    rules: { '@nx/enforce-module-boundaries': ['error', { ...boundaryOptions, allow: ['@toystore/harness'] }] },
   },
   {
     files: ['**/*.js', '**/*.cjs', '**/*.mjs'],

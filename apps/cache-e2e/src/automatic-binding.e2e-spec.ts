@@ -22,11 +22,11 @@ import {
 import { INTERCEPTORS_METADATA } from '@nestjs/common/constants.js';
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { createObserveModule } from '@nestjs/observe';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { map } from 'rxjs';
 
 import { Cached, CacheInterceptor, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { adapterOf, platforms } from './test-bed.js';
 
 /**

@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 
 import * as cache from '@quorumkit/cache';
 import * as following from '@quorumkit/cache/postgres';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { runOnce, TestBed } from './test-bed.js';
 
 const name = `Night's "backup"; --`;

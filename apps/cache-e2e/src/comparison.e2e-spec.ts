@@ -1,9 +1,9 @@
 import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
 import { ForbiddenException, StreamableFile } from '@nestjs/common';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
 import { createGate } from '@quorumkit/cache/testing';
+import { hasPostgres } from '@toystore/harness';
 import { platforms, type Platform, type TestBed, until, type Response, type Route } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 

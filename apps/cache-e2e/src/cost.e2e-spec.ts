@@ -1,10 +1,10 @@
 import 'reflect-metadata';
 import { describe, expect, it, jest } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
 import { selfContained, platforms, type TestBed, type Instance } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres } from '@toystore/harness';
 
 const price = 'select price from toys where id = 1';
 

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
-import { hasPooler, hasPostgres, startPooler, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPooler, hasPostgres, startPooler, type TestServer } from '@toystore/harness';
 
 import { startHoldingProxy } from './holding-proxy.js';
 import { until, type TestBed } from './test-bed.js';

@@ -1,10 +1,10 @@
 import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
 import { selfContained, platforms, schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgrelid::regclass::text) from pg_trigger
   where tgname = 'quorumkit_cache'`;

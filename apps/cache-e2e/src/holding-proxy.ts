@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { Relay } from '@toystore/harness';
 
 import type { TestBed } from './test-bed.js';
 
@@ -14,31 +13,20 @@ export interface HoldingProxy {
 }
 
 export async function startHoldingProxy(bed: TestBed, target = bed.url): Promise<HoldingProxy> {
-  const sockets = new Set<Socket>();
   let awaited: { readonly text: string; readonly hold: (release: () => void) => void } | undefined;
-  const relay = createServer((client) => {
-    const server = connect(Number(new URL(target).port), '127.0.0.1');
-    for (const socket of [client, server]) {
-      sockets.add(socket);
-      socket.on('error', () => socket.destroy()).on('close', () => [client, server].map((each) => each.destroy()));
-    }
-    client.on('data', (query) => {
-      if (awaited === undefined || !query.includes(awaited.text)) return;
-      const { hold } = awaited;
-      awaited = undefined;
-      client.cork();
-      server.once('data', () => hold(() => client.uncork()));
-    });
-    client.pipe(server).pipe(client);
+  const relay = await Relay.to(Number(new URL(target).port), {
+    onConnection: ({ caller, target: server }) =>
+      caller.on('data', (query) => {
+        if (awaited === undefined || !query.includes(awaited.text)) return;
+        const { hold } = awaited;
+        awaited = undefined;
+        caller.cork();
+        server.once('data', () => hold(() => caller.uncork()));
+      }),
   });
-  await once(relay.listen(0, '127.0.0.1'), 'listening');
-  bed.onClose(() => {
-    relay.close();
-    for (const socket of sockets) socket.destroy();
-  });
-  const { port } = relay.address() as AddressInfo;
+  bed.onClose(() => relay.close());
   return {
-    url: bed.urlOf('app', { url: `postgres://127.0.0.1:${port}` }),
+    url: bed.urlOf('app', { url: `postgres://127.0.0.1:${relay.port}` }),
     holdResponseTo: (text) => new Promise((hold) => (awaited = { text, hold })),
   };
 }

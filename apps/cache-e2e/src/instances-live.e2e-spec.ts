@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasEtcd, hasPostgres } from '@toystore/harness';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 // The PostgreSQL consensus engine is omitted here, because apps/packages-e2e tests it with the manual's example.

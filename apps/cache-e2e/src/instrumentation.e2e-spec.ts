@@ -3,8 +3,8 @@ import 'reflect-metadata';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createObserveModule } from '@nestjs/observe';
 import { createGate } from '@quorumkit/cache/testing';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
+import { hasPostgres } from '@toystore/harness';
 import { withTestBed } from './test-bed-hooks.js';
 import { selfContained, platforms, until, type Instance, type TestBed } from './test-bed.js';
 

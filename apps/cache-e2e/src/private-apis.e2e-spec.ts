@@ -1,6 +1,5 @@
 import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import Module from 'node:module';
 import pg from 'pg';
 
@@ -8,6 +7,7 @@ import * as cache from '@quorumkit/cache';
 import { expectFreshAfter, expectUncached } from './scenarios/scenario.js';
 import { TestBed } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 const withOtherCopy = (prototype: object): object => ({
   '/app/pg/lib/index.js': { exports: pg },

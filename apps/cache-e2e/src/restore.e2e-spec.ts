@@ -1,6 +1,5 @@
 import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -8,6 +7,7 @@ import { promisify } from 'node:util';
 import * as cache from '@quorumkit/cache';
 import { schemaWindow, TestBed, until, type Instance } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 const install = postgres.installSql({ tables: 'all' });
 const trim = 'select quorumkit_cache.trim_log()';

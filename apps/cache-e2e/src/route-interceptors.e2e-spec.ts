@@ -12,7 +12,6 @@ import {
   type Type,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import {
   BehaviorSubject,
   catchError,
@@ -39,6 +38,7 @@ import {
 
 import * as library from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres } from '@toystore/harness';
 import { adapterOf, platforms } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import { until, type TestBed } from './test-bed.js';

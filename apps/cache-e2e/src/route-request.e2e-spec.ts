@@ -4,11 +4,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { ServerResponse } from 'node:http';
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
 import { platforms, TestBed, until } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 const price = 'select price from toys where id = 1';
 

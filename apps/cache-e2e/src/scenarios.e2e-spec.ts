@@ -1,10 +1,10 @@
 import 'reflect-metadata';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
 import { attempt, scenarios } from './scenarios/scenarios.js';
 import * as postgres from '@quorumkit/cache/postgres';
+import { hasPostgres, startPostgres, startStandby, type TestServer } from '@toystore/harness';
 
 (hasPostgres ? describe : describe.skip)('a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
   let server: TestServer;

@@ -1,11 +1,11 @@
 import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
 import * as postgres from '@quorumkit/cache/postgres';
 import { selfContained, type TestBed, until, type Instance } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';
 import { createGate } from '@quorumkit/cache/testing';
+import { hasPostgres } from '@toystore/harness';
 
 const price = 'select price from toys where id = 1';
 

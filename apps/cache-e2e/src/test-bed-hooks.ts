@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from '@jest/globals';
 import * as cache from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
-import { startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { startPostgres, type TestServer } from '@toystore/harness';
 import { TestBed } from './test-bed.js';
 
 /** Starts one PostgreSQL server for the enclosing suite, and passes a new `TestBed` to `opened` before each test. */

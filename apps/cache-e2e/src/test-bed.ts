@@ -23,6 +23,7 @@ import { Registry } from 'prom-client';
 
 import type { Cached, CachedOptions, CoherentCache, CoherentCacheModule } from '@quorumkit/cache';
 import type { followPostgres, FollowPostgresOptions, installSql } from '@quorumkit/cache/postgres';
+import { polling, type Until } from '@toystore/harness';
 
 /** The exports of the cache package: the real ones, or those of a build with a planted bug. */
 export interface Build {
@@ -97,13 +98,7 @@ export interface Instance {
 /** The option with which `wrap` stores its result even outside an HTTP request. */
 export const selfContained = { tables: [] } as const;
 
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`This did not become true: ${String(condition)}`);
-    await sleep(10);
-  }
-}
+export const until: Until = polling({ everyMs: 10 });
 
 /** Waits for as long as the cache may take to notice DDL. */
 export function schemaWindow(): Promise<void> {

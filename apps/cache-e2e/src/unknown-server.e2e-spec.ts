@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
 import { createGate } from '@quorumkit/cache/testing';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 
 import { type Instance, type TestBed, until } from './test-bed.js';
 import { withTestBed } from './test-bed-hooks.js';

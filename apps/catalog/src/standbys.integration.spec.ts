@@ -1,13 +1,13 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { type Election, electionToken } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
 import { InMemoryNetwork, MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { CatalogEpoch, StockStateMachine } from '@toystore/domain/catalog';
 import { LogVersion } from '@toystore/domain/upgrade';
+import { until } from '@toystore/harness';
 import { CatalogApp } from './testing/catalog-app.js';
 import { ToyListParser } from './toys/toy-list-parser.js';
 
@@ -42,16 +42,6 @@ afterEach(async () => {
   await Promise.all([...catalogs.values()].map((catalog) => catalog.stop()));
   await rm(folder, { recursive: true });
 }, waitTimeoutMs);
-
-async function until<T>(what: string, probe: () => T | undefined): Promise<T> {
-  const deadline = performance.now() + waitTimeoutMs;
-  while (performance.now() < deadline) {
-    const found = probe();
-    if (found !== undefined) return found;
-    await sleep(5);
-  }
-  throw new Error(`Waited in vain until ${what}.`);
-}
 
 const electionOf = ({ app }: CatalogApp): Election => app.get<Election>(electionToken('catalog'));
 const epochOf = ({ app }: CatalogApp): number | undefined => app.get(CatalogEpoch).current;

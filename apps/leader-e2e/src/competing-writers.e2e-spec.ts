@@ -3,9 +3,8 @@ import type { INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { LeaderGroups, LeaderJob, LeaderJobs, LeaderModule } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
-import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
-import { startThrottlingProxy, type ThrottlingProxy } from './throttling-proxy.js';
+import { hasEtcd, hasPostgres, Relay, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from './until.js';
 
 class Reminders {
@@ -22,18 +21,16 @@ for (const [name, isInstalled, startServer, engineAt] of [
 ] as const)
   (isInstalled ? describe : describe.skip)(`instances that store job requests on ${name} at the same time`, () => {
     let server: TestServer;
-    let proxy: ThrottlingProxy;
+    let relay: Relay;
     let farUrl: string;
     const apps: INestApplicationContext[] = [];
     beforeAll(async () => {
       server = await startServer();
-      const { port } = new URL(server.url);
-      proxy = await startThrottlingProxy(Number(port), Infinity, 70);
-      farUrl = server.url.replace(port, String(proxy.port));
+      ({ relay, url: farUrl } = await Relay.before(server.url, { roundTripMs: () => 70 }));
     });
     afterEach(() => Promise.all(apps.splice(0).map((app) => app.close())));
     afterAll(async () => {
-      await proxy?.dispose();
+      relay?.close();
       await server?.dispose();
     });
 

@@ -3,18 +3,10 @@ import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { LeaderInterval, LeaderModule } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
-import {
-  hasEtcd,
-  hasPostgres,
-  type SharedLogEngine,
-  SharedLogRefusedError,
-  startEtcd,
-  startPostgres,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { type SharedLogEngine, SharedLogRefusedError } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 import { describeSharedLog } from '@quorumkit/leader/testing';
-import { startThrottlingProxy } from './throttling-proxy.js';
+import { hasEtcd, hasPostgres, Relay, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 
 if (!hasPostgres || !hasEtcd)
   console.warn(
@@ -64,9 +56,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await log.open();
       for (let slot = 1, after = 'genesis'; slot <= slots; after = `s${slot++}`)
         await log.append(slot, after, `s${slot}`, Buffer.alloc(100_000));
-      const { port } = new URL(server.url);
-      const proxy = await startThrottlingProxy(Number(port), 1_500_000);
-      const address = server.url.replace(port, String(proxy.port));
+      const { relay, url: address } = await Relay.before(server.url, { bytesPerSecond: 1_500_000 });
       const far = (name === 'etcd' ? etcd : postgres)(address, { callMs: 700 }).open('slow');
 
       let next = 1;
@@ -75,7 +65,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
 
       expect(next).toBe(slots + 1);
       await Promise.all([log.close(), far.close()]);
-      await proxy.dispose();
+      relay.close();
     });
 
     it('a log on PostgreSQL or etcd rejects a snapshot whose state is too large, before anything is written', async () => {

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Injectable } from '@nestjs/common';
 import { type JobRun, LeaderCron, LeaderJobs } from '@quorumkit/leader';
 import { Test } from '@nestjs/testing';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import { Pool } from 'pg';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 let supplierPrice = async (_name: string) => 0;
 

@@ -18,15 +18,9 @@ import {
   ReplicatedStateMachine,
 } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
-import {
-  hasEtcd,
-  hasPostgres,
-  type SharedLogEngine,
-  startEtcd,
-  startPostgres,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { type SharedLogEngine } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from './until.js';
 
 @ReplicatedStateMachine('jobs')

@@ -1,14 +1,8 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import type { ElectionState, JobRow, JobStatus } from '@quorumkit/leader';
-import {
-  hasEtcd,
-  hasPostgres,
-  jobsLeaseMs,
-  startEtcd,
-  startPostgres,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { jobsLeaseMs } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { JobFleet, type JobProcess, type ProcessSetup } from './programs/job-fleet.js';
 
 jest.setTimeout(180_000);

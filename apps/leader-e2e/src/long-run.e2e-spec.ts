@@ -1,16 +1,17 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
-import { FleetClient, FleetMember } from './programs/member-fleet.js';
 import {
   hasEtcd,
   hasPostgres,
+  polling,
   startEtcd,
   startEtcdCluster,
   startPostgres,
   startPostgresPair,
   type TestServer,
-} from '@quorumkit/leader/internal/testing';
+} from '@toystore/harness';
+import { FleetClient, FleetMember } from './programs/member-fleet.js';
 
 /** How long faults are injected on each engine. For a long campaign, run `ENGINES_SECONDS=3600 npx nx e2e leader-e2e`. */
 const seconds = Number(process.env['ENGINES_SECONDS'] ?? 20);
@@ -56,13 +57,12 @@ class Fleet {
   }
 
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    const deadline = performance.now() + waitMs;
-    while (!(await condition())) {
+    await polling({ limitMs: waitMs, everyMs: 10 })(what, async () => {
+      if (await condition()) return true;
       const failures = this.members.flatMap(({ failure }) => failure ?? []);
-      if (failures.length > 0 || performance.now() > deadline)
-        throw new Error([`Timed out waiting until ${what}.`, ...failures].join('\n'));
-      await sleep(10);
-    }
+      if (failures.length > 0) throw new Error([`A member failed before ${what}.`, ...failures].join('\n'));
+      return false;
+    });
   }
 
   /** Waits until every client has an acknowledgement for a command that it proposed after this call. */

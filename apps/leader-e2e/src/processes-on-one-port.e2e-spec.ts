@@ -3,11 +3,10 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { request } from 'undici/index.js';
-import { hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import { hasEtcd, polling, startEtcd, type TestServer } from '@toystore/harness';
 import { bundleTestProgram } from '@toystore/packing/test-program';
 
 const main = await bundleTestProgram(new URL('../dist/programs/cluster-process.js', import.meta.url));
@@ -66,14 +65,7 @@ async function send(url: string): Promise<string> {
   }
 }
 
-async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean> {
-  const deadline = performance.now() + waitMs * 0.8;
-  while (performance.now() < deadline) {
-    if (await isTrue()) return true;
-    await sleep(50);
-  }
-  return false;
-}
+const until = polling({ limitMs: waitMs * 0.8, everyMs: 50 });
 
 (hasEtcd ? it : it.skip)(
   'the leader serves a request, whichever of the Node.js cluster workers that share a port receives it',

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import type { JobRow } from '@quorumkit/leader';
-import { hasEtcd, hasPostgres, startEtcd, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres } from '@toystore/harness';
 import { JobFleet } from './programs/job-fleet.js';
 
 jest.setTimeout(180_000);

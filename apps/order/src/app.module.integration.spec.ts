@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { computedFields, optionalFields } from '@toystore/contracts';
 import { CatalogReachability, Leadership } from '@toystore/domain/order';
-import { FakeCatalog, until } from '@toystore/domain/testing';
+import { FakeCatalog } from '@toystore/domain/testing';
+import { until } from '@toystore/harness';
 import { OrderApp } from './testing/order-app.js';
 
 let order: OrderApp;
@@ -124,7 +125,7 @@ describe('POST /orders', () => {
     const reachability = order.app.get(CatalogReachability);
     catalog.at = () => 'break';
     const open = order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'open', 'deadline-ms': '60000' });
-    await until(() => !reachability.isReachable, 'the catalog is believed unreachable');
+    await until('the catalog is believed unreachable', () => !reachability.isReachable);
 
     const rejected = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'new' });
 
@@ -133,7 +134,7 @@ describe('POST /orders', () => {
     expect(['open', 'new'].map((key) => leadership.sales?.isPending(key))).toEqual([true, false]);
     catalog.at = () => 'go on';
     expect(await open).toMatchObject({ status: 200, body: { order_number: 0 } });
-    await until(() => reachability.isReachable, 'the catalog is believed reachable');
+    await until('the catalog is believed reachable', () => reachability.isReachable);
     const retried = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'new' });
     expect(retried).toMatchObject({ status: 200, body: { order_number: 1 } });
   });
@@ -149,7 +150,7 @@ describe('POST /orders', () => {
     };
     await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'meanwhile' });
 
-    await until(() => reachability.isReachable, 'the catalog is believed reachable');
+    await until('the catalog is believed reachable', () => reachability.isReachable);
 
     expect(await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'after' })).toMatchObject({
       status: 200,
@@ -162,7 +163,7 @@ describe('POST /orders', () => {
     const release = catalog.holdCalls();
     const leadership = order.app.get(Leadership);
     const taken = ['a', 'b'].map((key) => order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key }));
-    await until(() => leadership.unrecordedCount === 2, 'two orders are pending');
+    await until('two orders are pending', () => leadership.unrecordedCount === 2);
 
     const third = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'c' });
     release();
@@ -177,7 +178,7 @@ describe('POST /orders', () => {
     const release = catalog.holdCalls();
     const leadership = order.app.get(Leadership);
     const taken = order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'a' });
-    await until(() => leadership.unrecordedCount === 1, 'an order is open');
+    await until('an order is open', () => leadership.unrecordedCount === 1);
 
     const second = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'b' });
     const joined = order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'a' });
@@ -284,7 +285,7 @@ describe('orders.csv', () => {
     const stored = () => (existsSync(order.ordersCsvPath) ? readFileSync(order.ordersCsvPath, 'utf8') : '');
     const throughTime = () => stored().replaceAll(/(?<=,time_utc| \d\d:\d\d),.*$/gm, '');
     const read = () => throughTime().replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d$/gm, 'TIME');
-    await until(() => read().includes(row), `${row} is written`);
+    await until(`${row} is written`, () => read().includes(row));
     return read();
   }
 

@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
+import { polling, type Until } from '@toystore/harness';
 import { exampleIn } from './readme-programs.js';
-import { RunningProgram } from './run.js';
+import { startProgram } from './run.js';
 
 type Command = readonly [program: string, ...args: string[]];
 
@@ -17,7 +17,7 @@ export async function singleMemberSettings(): Promise<{ url: string; settings: R
 export async function expectCountSurvivesKill(application: string, [program, ...args]: Command): Promise<void> {
   const { url, settings } = await singleMemberSettings();
   const countWith = async (amount: number, signal: NodeJS.Signals): Promise<unknown> => {
-    const running = new RunningProgram(application, program, args, settings);
+    const running = startProgram(application, program, args, settings);
     try {
       await untilTrue(async () => (await fetch(`${url}/counter`)).ok);
       return await (await add(url, amount)).json();
@@ -35,9 +35,8 @@ export async function expectThreeToCountTogether(application: string, [program, 
   const places = [await singleMemberSettings(), await singleMemberSettings(), await singleMemberSettings()];
   const LEADER_MEMBERS = places.map(({ url }, index) => `${index}=${url}`).join();
   const group = { LEADER_MEMBERS, LEADER_SECRET: 'a-secret-for-tests-of-32-characters' };
-  const members = places.map(
-    ({ settings }, index) =>
-      new RunningProgram(application, program, args, { ...settings, ...group, LEADER_NODE_ID: `${index}` }),
+  const members = places.map(({ settings }, index) =>
+    startProgram(application, program, args, { ...settings, ...group, LEADER_NODE_ID: `${index}` }),
   );
   let endings: readonly unknown[];
   try {
@@ -53,16 +52,8 @@ function add(url: string, amount: number): Promise<Response> {
   return fetch(`${url}/counter`, { method: 'POST', headers, body: JSON.stringify({ add: amount }) });
 }
 
-/** Polls for up to 60 s until `isTrue` resolves to true. A rejection counts as false. */
-export async function untilTrue(isTrue: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  for (;;) {
-    const result = await isTrue().catch((error: unknown) => error);
-    if (result === true) return;
-    if (performance.now() > deadline) throw new Error('It did not become true within 60 s.', { cause: result });
-    await sleep(50);
-  }
-}
+/** Also retries after an error, because a program that is starting refuses connections. */
+export const untilTrue: Until = polling({ limitMs: 60_000, everyMs: 50, retriesErrors: true });
 
 export function counterProgram(): string {
   return exampleIn('docs/leader/state.md', 'counter');

@@ -1,11 +1,11 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { startPostgres } from '@quorumkit/leader/internal/testing';
+import { type RunningProgram, startPostgres } from '@toystore/harness';
 import { compile, copyFixtures } from './fresh-application.js';
 import { generatePrismaClient } from './orm-packages.js';
 import { exampleIn } from './readme-programs.js';
-import { RunningProgram } from './run.js';
+import { startProgram } from './run.js';
 
 /** Generates a module for the `job-transactions` fixture, with the manual's example and its adapter for each ORM. */
 function adaptersOfTheManual(): string {
@@ -44,7 +44,7 @@ export function describeJobTransactions(orms: () => string): void {
     const server = await startPostgres();
     const programs: RunningProgram[] = [];
     const start = (ROLE: string): RunningProgram => {
-      const program = new RunningProgram(application, process.execPath, ['dist/main.js'], {
+      const program = startProgram(application, process.execPath, ['dist/main.js'], {
         DATABASE_URL: server.url,
         ROLE,
       });

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { copyFixtures, installInto } from './fresh-application.js';
 import { installAhead } from './install-ahead.js';
 import { expectQuickStartToFailOver, writeQuickStart } from './quick-start.js';

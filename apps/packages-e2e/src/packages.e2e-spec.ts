@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { singleMemberSettings, counterProgram, expectCountSurvivesKill, untilTrue } from './counting.js';
 import { describeHostProcess } from './describe-host-process.js';
 import { describeBridge, describeRouteLibraries } from './describe-integrations.js';
@@ -20,7 +20,7 @@ import { installOrms } from './orm-packages.js';
 import { expectCacheQuickStartToHit, expectSqlFileToInstallTriggers, writeQuickStart } from './quick-start.js';
 import { checkout, exampleIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
-import { run, RunningProgram } from './run.js';
+import { run, startProgram } from './run.js';
 
 const common = [
   ...['reflect-metadata@0.2', 'rxjs@7', 'cache-manager@7', 'keyv@5', '@types/node@20'],
@@ -98,7 +98,7 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
 
   it('runs the first example in the README of @quorumkit/leader, and becomes the leader', async () => {
     const { url, settings } = await singleMemberSettings();
-    const running = new RunningProgram(application, process.execPath, ['dist/job.js'], settings);
+    const running = startProgram(application, process.execPath, ['dist/job.js'], settings);
     try {
       await untilTrue(async () => /"role":"leader"/.test(await (await fetch(`${url}/leader/status`)).text()));
     } finally {
@@ -116,7 +116,7 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
 
   it('runs the first example of docs/leader/jobs.md, whose job can be started by an HTTP request', async () => {
     const { url, settings } = await singleMemberSettings();
-    const running = new RunningProgram(application, process.execPath, ['dist/nightly.js'], settings);
+    const running = startProgram(application, process.execPath, ['dist/nightly.js'], settings);
     try {
       await untilTrue(async () => (await fetch(`${url}/jobs/run?name=nightly`, { method: 'POST' })).ok);
       await running.printed('the report is written');
@@ -127,7 +127,7 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
 
   it('runs the cache manual’s example in which one process writes and caches, and reads the new price after a write', async () => {
     const port = await freePort();
-    const running = new RunningProgram(application, process.execPath, ['dist/own-data.js'], { PORT: `${port}` });
+    const running = startProgram(application, process.execPath, ['dist/own-data.js'], { PORT: `${port}` });
     try {
       await expectToShowTheNewPrice({
         read: `http://127.0.0.1:${port}/toys/tux`,
@@ -141,8 +141,8 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
   it('runs the cache manual’s example in which one process writes and another caches, and reads the new price', async () => {
     const [PORT, INTERNAL_PORT, OWNER_PORT] = [`${await freePort()}`, `${await freePort()}`, `${await freePort()}`];
     const settings = { PORT, INTERNAL_PORT, OWNER_PORT };
-    const running = ['owner', 'reader'].map(
-      (name) => new RunningProgram(application, process.execPath, [`dist/${name}.js`], settings),
+    const running = ['owner', 'reader'].map((name) =>
+      startProgram(application, process.execPath, [`dist/${name}.js`], settings),
     );
     try {
       await expectToShowTheNewPrice({

@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { startPostgres } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
 import pg from 'pg';
+import { type RunningProgram, startPostgres } from '@toystore/harness';
 import { withApplicationOnPostgres, type ApplicationOnPostgres } from './following-postgres/application-on-postgres.js';
 import { compile, copyFixtures, readText, replaceOnce } from './fresh-application.js';
 import { exampleIn } from './readme-programs.js';
-import { run, RunningProgram } from './run.js';
+import { run, startProgram } from './run.js';
 
 /** The steps of a quick start: a file to save, and the list of the root module that receives its class. */
 const quickStarts = {
@@ -84,7 +84,7 @@ export async function expectQuickStartToFailOver(application: string): Promise<v
   const programs: RunningProgram[] = [];
   const start = async (): Promise<RunningProgram> => {
     const settings = { PORT: `${await freePort()}` };
-    const program = new RunningProgram(application, process.execPath, ['dist/main.js'], settings);
+    const program = startProgram(application, process.execPath, ['dist/main.js'], settings);
     programs.push(program);
     await program.printed('successfully started');
     return program;

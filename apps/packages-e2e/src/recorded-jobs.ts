@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals';
 import { singleMemberSettings, untilTrue } from './counting.js';
-import { RunningProgram } from './run.js';
+import { startProgram } from './run.js';
 
 interface Row {
   readonly outcome: string;
@@ -17,7 +17,7 @@ export async function expectJobsToOutliveAKill(application: string): Promise<voi
   const group = { LEADER_MEMBERS, LEADER_SECRET: 'a-secret-for-tests-of-32-characters' };
   const members = places.map(({ url, settings }, index) => ({
     url,
-    program: new RunningProgram(application, process.execPath, ['dist/recorded-jobs.js'], {
+    program: startProgram(application, process.execPath, ['dist/recorded-jobs.js'], {
       ...settings,
       ...group,
       LEADER_NODE_ID: `${index}`,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasEtcd, hasPostgres } from '@toystore/harness';
 import { expectToSurvive } from './chaos-run.js';
 
 it('a store on embedded Raft neither loses nor duplicates orders while all its processes are killed and paused at random', async () => {

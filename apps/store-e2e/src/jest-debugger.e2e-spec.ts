@@ -1,10 +1,10 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
+import { spawnGroup } from '@toystore/harness';
 import { Debugger } from './debugger.js';
 import { until } from './store-under-test.js';
 import { workspace } from './task-graph.js';
@@ -43,8 +43,8 @@ describe('a debugger that is attached to Jest', () => {
     ['restarts itself', [], 2],
   ])('stops at a line of TypeScript, and Node.js keeps its flags, if Jest %s', async (_, flags, processes) => {
     const node = [...flags, '--expose-gc', `--inspect-brk=127.0.0.1:${await freePort()}`];
-    const options = { cwd: project, env: { PATH: process.env['PATH'] }, detached: true };
-    const jest = spawn(process.execPath, [...node, 'node_modules/jest/bin/jest.js', '--runInBand'], options);
+    const options = { cwd: project, env: { PATH: process.env['PATH'] } };
+    const jest = spawnGroup(process.execPath, [...node, 'node_modules/jest/bin/jest.js', '--runInBand'], options);
     const exited = once(jest, 'exit');
     let output = '';
     jest.stderr.on('data', (text) => (output += String(text)));

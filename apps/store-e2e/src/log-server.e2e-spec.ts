@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { startStore } from '@toystore/lab';
 import { labMain } from './lab-up.js';
 import { startStoreUnderTest, until } from './store-under-test.js';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
+import { Relay } from '@toystore/harness';
 import type { StatusReport } from '@toystore/lab';
-import { openSlowLink, type SlowLink } from './slow-link.js';
 import { until } from './store-under-test.js';
 import { workspace } from './task-graph.js';
 
@@ -16,7 +16,7 @@ const catalogs = ['catalog-1', 'catalog-2', 'catalog-3'];
 const replicas = ['order-1', 'order-2', 'order-3'];
 const CLUSTER_SECRET = 's'.repeat(32);
 const ports = new Map<string, number>();
-const links: SlowLink[] = [];
+const links: Relay[] = [];
 const children: { child: ChildProcess; exited: Promise<unknown> }[] = [];
 let roundTripMs = (_from: string, _to: string) => 0;
 let folder: string;
@@ -25,9 +25,9 @@ let shop: string;
 async function urlOf(to: string, from: string) {
   const port = ports.get(to) ?? 0;
   if (from === to || from === 'lab') return `http://127.0.0.1:${port}`;
-  const link = await openSlowLink(port, () => roundTripMs(from, to));
+  const link = await Relay.to(port, { roundTripMs: () => roundTripMs(from, to), delaysHandshake: true });
   links.push(link);
-  return link.url;
+  return `http://127.0.0.1:${link.port}`;
 }
 
 async function settingsOf(from: string) {

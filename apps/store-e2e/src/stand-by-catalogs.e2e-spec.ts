@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { type ChaosCase, expectToSurvive } from './chaos-run.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from './store-under-test.js';

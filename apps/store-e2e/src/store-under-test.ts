@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { StoreClient, UndiciTransport } from '@toystore/contracts';
+import { polling, type Until } from '@toystore/harness';
 import { type LocalStore, type ProcessExit, startStore } from '@toystore/lab';
 import { StallTolerantClient } from './stall-tolerant-client.js';
 
@@ -69,12 +69,4 @@ export async function startStoreUnderTest({
   };
 }
 
-/** Polls until the condition holds. The timeout is long, so that a slow machine does not fail the test. */
-export async function until(what: string, condition: () => Promise<boolean>, limitMs = 60_000): Promise<void> {
-  const deadline = performance.now() + limitMs;
-  while (performance.now() < deadline) {
-    if (await condition()) return;
-    await sleep(50);
-  }
-  throw new Error(`Timed out after ${limitMs / 1000} s waiting until ${what}.`);
-}
+export const until: Until = polling({ limitMs: 60_000, everyMs: 50 });

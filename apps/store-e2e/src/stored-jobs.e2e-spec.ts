@@ -20,9 +20,9 @@ import {
   sharedSecret,
 } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 import { freePort } from '@quorumkit/leader/testing';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from './store-under-test.js';
 import { type DumpedRelease, restoreReleasedDatabase } from './stored-postgres.js';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import type { TestServer } from '@quorumkit/leader/internal/testing';
+import type { TestServer } from '@toystore/harness';
 
 /** Runs SQL with `psql`, and throws at the first error. */
 export function psql({ url }: TestServer, sql: string | Buffer): void {

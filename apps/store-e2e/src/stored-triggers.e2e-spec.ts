@@ -4,8 +4,8 @@ import { Controller, Get, type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Cached, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from './store-under-test.js';
 import { psql, restoreReleasedDatabase } from './stored-postgres.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { previousRelease } from './earlier-release/earlier-release.js';
 import { allProcesses, stopUpgradedStore, UpgradedStore } from './earlier-release/upgraded-store.js';
 

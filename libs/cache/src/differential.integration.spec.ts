@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 import { keyOf, startApplication, type Blueprint } from '../test/differential/application.js';
 import { Browser, type Page } from '../test/differential/browser.js';

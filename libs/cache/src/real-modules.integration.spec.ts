@@ -14,6 +14,7 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { freePort } from '@quorumkit/leader/testing';
+import { until } from '@toystore/harness';
 
 import {
   absent,
@@ -194,7 +195,7 @@ async function startFrontend(owner: Owner, id = 'frontend-1'): Promise<Frontend>
     },
   };
   running.push(frontend);
-  await until(() => cache.stats().leaseInForce, 'a lease');
+  await until('a lease', () => cache.stats().leaseInForce);
   return frontend;
 }
 
@@ -205,14 +206,6 @@ function sellTux({ publisher, stock }: Owner) {
 function signedDelete(path: string, receiver: string): RequestInit {
   const method = 'DELETE';
   return { method, headers: authenticator('catalog').sign({ method, path, receiver, body: new Uint8Array() }) };
-}
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  const deadline = Date.now() + 30_000;
-  while (!condition()) {
-    if (Date.now() > deadline) throw new Error(`not within 30 s: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 afterEach(async () => {
@@ -250,7 +243,7 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
     const gate = createGate();
     owner.stock.holdNextRead = gate;
     const early = frontend.get('tux');
-    await until(() => owner.stock.reads === 1, 'the fill has read the old value');
+    await until('the fill has read the old value', () => owner.stock.reads === 1);
 
     await sellTux(owner);
     gate.open();
@@ -265,7 +258,7 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
     const gate = createGate();
     owner.stock.holdNextRead = gate;
     const early = frontend.get('tux');
-    await until(() => owner.stock.reads === 1, 'the fill has read the old value');
+    await until('the fill has read the old value', () => owner.stock.reads === 1);
     await sellTux(owner);
 
     const late = await frontend.get('tux');
@@ -282,7 +275,7 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
     const gate = createGate();
     owner.stock.holdNextRead = gate;
     const responses = Array.from({ length: 100 }, () => frontend.get('fox'));
-    await until(() => frontend.cache.stats().collapsed === 99, '99 have joined');
+    await until('99 have joined', () => frontend.cache.stats().collapsed === 99);
 
     gate.open();
 
@@ -300,7 +293,7 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
 
     await Promise.all(Array.from({ length: 20 }, () => sellTux(owner)));
 
-    await until(() => deletes() > 0, 'a DELETE');
+    await until('a DELETE', () => deletes() > 0);
     expect(deletes()).toBe(1);
     expect(frontend.cache.explain('products/tux').floor).toEqual({ epoch: 1, sequence: 20 });
   });
@@ -438,7 +431,7 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
     await restarted.publisher.mutate('products/tux', () => stock.sell('tux'));
 
     expect(performance.now() - openedAt).toBeGreaterThanOrEqual(300);
-    await until(() => frontend.cache.stats().epoch === 2, 'registered with the new life');
+    await until('registered with the new life', () => frontend.cache.stats().epoch === 2);
     expect(await frontend.get('tux')).toMatchObject({ quantity: 9, cacheStatus: 'frontend; fwd=uri-miss; stored' });
   });
 });

@@ -7,6 +7,7 @@ import { freePort } from './testing/free-port.js';
 // example: counter
 import { Body, Controller, Get, Module, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { until } from '@toystore/harness';
 import {
   type CommittedEntry,
   ForwardToLeader,
@@ -65,7 +66,6 @@ import {
   sharedSecret,
 } from './index.js';
 import { InMemoryCluster, LeaderTestingModule, ManualClock } from './testing/index.js';
-import { until } from '../test/until.js';
 
 async function program(): Promise<void> {
   // example: counter

@@ -2,11 +2,10 @@ import { expect, it } from '@jest/globals';
 import { Controller, Injectable, Logger, Module, type Type } from '@nestjs/common';
 import { ConfigModule } from '@nestjs/config';
 import { NestFactory } from '@nestjs/core';
+import { hasPostgres, startPostgres, until } from '@toystore/harness';
 import { postgres } from './engines/postgres/index.js';
-import { hasPostgres, startPostgres } from './engines/testing/server-process.js';
 import { LeaderCron, LeaderJobs, LeaderModule } from './index.js';
 import { afterTest } from '../test/after-test.js';
-import { until } from '../test/until.js';
 
 // example: quick-start-service
 @Injectable()

@@ -3,6 +3,7 @@ import { freePort } from './testing/free-port.js';
 // example: smallest
 import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { until } from '@toystore/harness';
 import { LeaderCron, LeaderModule } from './index.js';
 
 @Injectable()
@@ -20,7 +21,6 @@ class AppModule {}
 import { runProgram } from '../test/hosting/example-program.js';
 import { temporaryFolder } from '../test/after-test.js';
 import { type Election, electionToken } from './index.js';
-import { until } from '../test/until.js';
 
 async function program(): Promise<void> {
   // example: smallest

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quorumkit/leader/internal/testing';
 import { fileURLToPath } from 'node:url';
+import { hasPostgres, startPostgres, startStandby, type TestServer } from '@toystore/harness';
 
 import { plantedBuild } from '../planted-build.js';
 import { attempt, scenarios } from '../scenarios/scenarios.js';

@@ -1,6 +1,6 @@
 import { request } from 'undici/index.js';
-import { startEtcdMember, type TestServer } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import { startEtcdMember, type TestServer } from '@toystore/harness';
 
 interface AddedMember {
   readonly members: readonly { readonly name?: string; readonly peerURLs: readonly string[] }[];

@@ -3,14 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { etcd } from '@quorumkit/leader/etcd';
-import {
-  EtcdAdministrator,
-  hasEtcd,
-  type SharedLog,
-  startEtcd,
-  startEtcdCluster,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { type SharedLog } from '@quorumkit/leader/internal/testing';
+import { EtcdAdministrator, hasEtcd, startEtcd, startEtcdCluster, type TestServer } from '@toystore/harness';
 import { startEtcdLearner } from './etcd-learner.js';
 import { EtcdProxy } from './etcd-proxy.js';
 

@@ -1,7 +1,7 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { request } from 'undici/index.js';
-import type { TestServer } from '@quorumkit/leader/internal/testing';
+import type { TestServer } from '@toystore/harness';
 
 type StubResponse = { readonly status: number; readonly body: object | string } | 'silence';
 

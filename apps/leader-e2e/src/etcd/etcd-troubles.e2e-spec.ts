@@ -10,7 +10,7 @@ import {
   TestAuthority,
   type TestCertificate,
   type TestServer,
-} from '@quorumkit/leader/internal/testing';
+} from '@toystore/harness';
 import { EtcdProxy } from './etcd-proxy.js';
 
 /** The timeout is long enough that only an unresponsive server triggers it, not a stall of the test machine. */

@@ -14,15 +14,15 @@ import {
   ReplicatedStateMachine,
 } from '@quorumkit/leader';
 import { etcd, type EtcdOptions } from '@quorumkit/leader/etcd';
+import { type SharedLog } from '@quorumkit/leader/internal/testing';
 import {
   EtcdAdministrator,
   hasEtcd,
-  type SharedLog,
   startEtcd,
   TestAuthority,
   type TestCertificate,
   type TestServer,
-} from '@quorumkit/leader/internal/testing';
+} from '@toystore/harness';
 import { EtcdProxy } from './etcd-proxy.js';
 
 /** The timeout is long enough that only an unresponsive server triggers it, not a stall of the test machine. */

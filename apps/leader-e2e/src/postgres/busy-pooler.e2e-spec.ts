@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { Client } from 'pg';
-import { hasPooler, hasPostgres, startPooler, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPooler, hasPostgres, startPooler, startPostgres } from '@toystore/harness';
 import { JobFleet, type JobProcess, type ProcessSetup } from '../programs/job-fleet.js';
 
 const busyClients = 4;

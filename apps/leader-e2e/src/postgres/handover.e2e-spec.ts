@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from '@jest/globals';
 import type { ElectionState } from '@quorumkit/leader';
-import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { JobFleet, type ProcessSetup } from '../programs/job-fleet.js';
 
 let fleet: JobFleet | undefined;

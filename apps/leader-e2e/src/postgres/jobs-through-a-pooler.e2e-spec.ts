@@ -8,7 +8,7 @@ import {
   startPooler,
   startPostgresPair,
   type TestServer,
-} from '@quorumkit/leader/internal/testing';
+} from '@toystore/harness';
 import { JobFleet, type JobProcess } from '../programs/job-fleet.js';
 
 jest.setTimeout(240_000);

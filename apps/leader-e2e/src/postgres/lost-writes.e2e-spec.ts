@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Client } from 'pg';
 import type { JobRow } from '@quorumkit/leader';
-import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres, startStandby, type TestServer } from '@toystore/harness';
 import { JobFleet, type JobProcess } from '../programs/job-fleet.js';
 
 jest.setTimeout(120_000);

@@ -1,15 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
-import {
-  hasPostgres,
-  type Presence,
-  type PresencePoll,
-  type SharedLog,
-  startPostgres,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { type Presence, type PresencePoll, type SharedLog } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
 (hasPostgres ? describe : describe.skip)('the PostgreSQL advisory lock that shows that a leader is alive', () => {
   let server: TestServer;

@@ -4,16 +4,9 @@ import { NestFactory } from '@nestjs/core';
 import { Client } from 'pg';
 import { Registry } from 'prom-client';
 import { type Election, electionToken, LeaderModule } from '@quorumkit/leader';
-import {
-  hasPostgres,
-  type SharedLog,
-  type SharedLogEngine,
-  SharedLogRefusedError,
-  startPostgres,
-  startStandby,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { type SharedLog, type SharedLogEngine, SharedLogRefusedError } from '@quorumkit/leader/internal/testing';
 import { postgres, type PostgresOptions } from '@quorumkit/leader/postgres';
+import { hasPostgres, startPostgres, startStandby, type TestServer } from '@toystore/harness';
 import { until } from '../until.js';
 
 (hasPostgres ? describe : describe.skip)('a group in a PostgreSQL database that other applications also use', () => {

@@ -1,25 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from 'pg';
-import {
-  hasPostgres,
-  type SharedLog,
-  SharedLogRefusedError,
-  startPostgresPair,
-  type TestServer,
-} from '@quorumkit/leader/internal/testing';
+import { type SharedLog, SharedLogRefusedError } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
+import { hasPostgres, polling, startPostgresPair, type TestServer } from '@toystore/harness';
 
-/** Retries a failing call for up to 40 s, as a group member retries a log call whose outcome is unknown. */
-async function repeated<Result>(call: () => Promise<Result>): Promise<Result> {
-  const deadline = performance.now() + 40_000;
-  for (;;) {
-    try {
-      return await call();
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-    }
-  }
-}
+const retry = polling({ limitMs: 40_000, retriesErrors: true });
 
 async function promote(standby: TestServer): Promise<void> {
   const admin = new Client({ connectionString: standby.url });
@@ -49,8 +34,8 @@ async function promote(standby: TestServer): Promise<void> {
       { callMs: 700 },
     );
     [log, follower] = [engine.open('watched'), engine.open('watched')];
-    await repeated(() => log.open());
-    await repeated(() => follower.open());
+    await retry('the log opens', () => log.open().then(() => true));
+    await retry('the log opens', () => follower.open().then(() => true));
   });
   afterAll(async () => {
     await Promise.all([log?.close(), follower?.close()]);
@@ -74,17 +59,17 @@ async function promote(standby: TestServer): Promise<void> {
   async function appendAndCancel(slot: number, id?: string): Promise<string> {
     const outcome = append(slot, id).catch(() => 'unknown');
     // Poll, because `pg_cancel_backend` only sends a signal, and the row becomes visible some time later.
-    await repeated(async () => {
+    await retry('the commit', async () => {
       for (const backend of await waiting()) await admin.query('SELECT pg_cancel_backend($1)', [backend]);
       const { rows } = await admin.query('SELECT FROM public.quorumkit_log WHERE slot = $1', [slot]);
-      expect(rows).toHaveLength(1);
+      return rows.length === 1;
     });
     return outcome;
   }
 
   it('treats an append as unconfirmed if its wait for the standby is cancelled, and hides the entry from readers', async () => {
-    expect(await repeated(() => append(1))).toBe('appended');
-    expect(await repeated(() => idsOf(1))).toEqual(['s1']);
+    expect(await retry('an append', () => append(1))).toBe('appended');
+    expect(await retry('a read', () => idsOf(1))).toEqual(['s1']);
     await standby.crash();
 
     expect(await appendAndCancel(2)).toBe('unknown');
@@ -104,9 +89,9 @@ async function promote(standby: TestServer): Promise<void> {
 
     await standby.restart();
 
-    expect(await repeated(() => append(2))).toBe('appended');
-    expect(await repeated(() => append(3))).toBe('appended');
-    expect(await repeated(() => idsOf(2))).toEqual(['s2', 's3']);
+    expect(await retry('an append', () => append(2))).toBe('appended');
+    expect(await retry('an append', () => append(3))).toBe('appended');
+    expect(await retry('a read', () => idsOf(2))).toEqual(['s2', 's3']);
   });
 
   it('keeps every entry that was acknowledged or read when the standby is promoted', async () => {
@@ -120,9 +105,9 @@ async function promote(standby: TestServer): Promise<void> {
     await standby.restart();
     await promote(standby);
 
-    expect(await repeated(() => idsOf(1))).toEqual(['s1', 's2', 's3']);
-    expect(await repeated(() => append(4))).toBe('appended');
-    expect(await repeated(() => idsOf(4))).toEqual(['s4']);
+    expect(await retry('a read', () => idsOf(1))).toEqual(['s1', 's2', 's3']);
+    expect(await retry('an append', () => append(4))).toBe('appended');
+    expect(await retry('a read', () => idsOf(4))).toEqual(['s4']);
   });
 });
 
@@ -137,7 +122,7 @@ async function promote(standby: TestServer): Promise<void> {
       );
     // Retry, because the primary has just been restarted and the standby needs a moment to reconnect to it.
     expect(
-      await repeated(async () => {
+      await retry('a refusal', async () => {
         const rejection = await tryOpen();
         return rejection instanceof SharedLogRefusedError ? rejection.message : Promise.reject(rejection);
       }),
@@ -146,9 +131,9 @@ async function promote(standby: TestServer): Promise<void> {
     await primary.crash();
 
     expect(
-      await repeated(async () => {
+      await retry('another failure', async () => {
         const failure = await tryOpen();
-        return failure instanceof SharedLogRefusedError ? Promise.reject(failure) : (failure as Error).message;
+        return failure instanceof SharedLogRefusedError ? Promise.reject(failure) : String(failure);
       }),
     ).toMatch(/it is a standby/);
     await promote(standby);

@@ -6,9 +6,10 @@ import { NestFactory } from '@nestjs/core';
 import { Client } from 'pg';
 import { LeaderInterval, LeaderJob, LeaderJobs, LeaderModule } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
-import { hasPostgres, type SharedLogEngine, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { type SharedLogEngine } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 import { freePort } from '@quorumkit/leader/testing';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from '../until.js';
 
 @Injectable()

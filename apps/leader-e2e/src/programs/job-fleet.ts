@@ -3,10 +3,9 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ElectionState, MemberOptions } from '@quorumkit/leader';
-import type { TestServer } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import { polling, type TestServer, type Until } from '@toystore/harness';
 import { bundleTestProgram } from '@toystore/packing/test-program';
 
 export interface ProcessSetup {
@@ -114,11 +113,7 @@ export class JobFleet {
     return leader as JobProcess;
   }
 
-  async until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-    for (const deadline = performance.now() + waitMs; !(await holds()); await sleep(25))
-      if (performance.now() > deadline)
-        throw new Error(`Timed out waiting until ${what}:\n${[...new Set(this.events)].join('\n')}`);
-  }
+  readonly until: Until = polling({ limitMs: waitMs, everyMs: 25, details: () => new Set(this.events) });
 
   async dispose(): Promise<void> {
     for (const each of this.all) each.signal('SIGKILL');

@@ -12,7 +12,8 @@ import {
   catalogCallOptionsDefault,
   Leadership,
 } from '@toystore/domain/order';
-import { type FakeCatalog, until } from '@toystore/domain/testing';
+import { type FakeCatalog } from '@toystore/domain/testing';
+import { until } from '@toystore/harness';
 import { ServiceAdapter } from '@toystore/service';
 import { AppModule } from '../app.module.js';
 import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
@@ -46,7 +47,7 @@ export class OrderApp {
     const app = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('internal'), { logger: false });
     await app.init();
     const leadership = app.get(Leadership);
-    await until(() => leadership.sales?.isOpen === true, 'the replica serves as leader');
+    await until('the replica serves as leader', () => leadership.sales?.isOpen === true);
     return new OrderApp(app, folder);
   }
 

@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
-import { startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
+import { type RunningProgram, startPostgres, type TestServer } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
-import { RunningProgram } from '../run.js';
+import { startProgram } from '../run.js';
 
 const secret = 'known-to-three-instances';
 
@@ -41,7 +41,7 @@ export class Shop {
 
   run(settings: Settings): RunningProgram {
     const all = { LEADER_SECRET: secret, DATABASE_URL: this.database.url, ...settings };
-    return new RunningProgram(this.application, process.execPath, [this.program], all);
+    return startProgram(this.application, process.execPath, [this.program], all);
   }
 
   async query(text: string): Promise<void> {

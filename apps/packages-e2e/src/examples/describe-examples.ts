@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
 import pg from 'pg';
+import { hasPostgres, type RunningProgram, startPostgres, type TestServer } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
 import { readText, replaceOnce } from '../fresh-application.js';
-import { run, RunningProgram } from '../run.js';
+import { run, startProgram } from '../run.js';
 import { buildExample, type Installed, type Instance, killAll, killLeader, startThree } from './example.js';
 
 interface Run {
@@ -102,7 +102,7 @@ function describeCachedApi(folder: () => string): void {
     writeFileSync(join(folder(), '.env'), replaceOnce(readText(folder(), '.env.example'), readmeUrl, database.url));
     const PORT = String(await freePort());
     url = `http://127.0.0.1:${PORT}`;
-    program = new RunningProgram(folder(), process.execPath, ['dist/main.js'], { PORT, DATABASE_URL: database.url });
+    program = startProgram(folder(), process.execPath, ['dist/main.js'], { PORT, DATABASE_URL: database.url });
     await program.printed('successfully started');
     await outside.query(readText(folder(), 'seed.sql'));
   });

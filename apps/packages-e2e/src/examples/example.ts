@@ -1,10 +1,11 @@
 import { cpSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { freePort } from '@quorumkit/leader/testing';
+import type { RunningProgram } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
 import { readText } from '../fresh-application.js';
 import { checkout } from '../readme-programs.js';
-import { run, RunningProgram } from '../run.js';
+import { run, startProgram } from '../run.js';
 
 export interface Installed {
   /** The folder of an existing npm installation of NestJS 11 with its CLI and Jest. */
@@ -56,12 +57,7 @@ export async function startThree(folder: string): Promise<Instance[]> {
       PORT: ports.get(portIn(id)) ?? '',
       LEADER_MEMBERS: members.replaceAll(/(?<=:)\d+/g, (port) => ports.get(port) ?? ''),
     };
-    const program = new RunningProgram(
-      folder,
-      process.execPath,
-      [`--env-file=env/${id}.env`, 'dist/main.js'],
-      settings,
-    );
+    const program = startProgram(folder, process.execPath, [`--env-file=env/${id}.env`, 'dist/main.js'], settings);
     return { id, url: `http://127.0.0.1:${settings.PORT}`, program };
   });
 }

@@ -1,8 +1,8 @@
-import { startPostgres } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
 import pg from 'pg';
+import { type RunningProgram, startPostgres } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
-import { RunningProgram } from '../run.js';
+import { startProgram } from '../run.js';
 
 export interface ApplicationOnPostgres {
   readonly program: RunningProgram;
@@ -33,7 +33,7 @@ export async function withApplicationOnPostgres(
     await client.connect();
     await client.query(setup);
     const env = { DATABASE_URL: server.url, PORT: `${port}`, ...settings };
-    program = new RunningProgram(folder, process.execPath, [main], env);
+    program = startProgram(folder, process.execPath, [main], env);
     await program.printed('successfully started');
     await use({ program, sql: (text) => client.query(text), get, warm });
   } finally {

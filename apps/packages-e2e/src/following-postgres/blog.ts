@@ -1,7 +1,7 @@
 import { freePort } from '@quorumkit/leader/testing';
-import { startPooler, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
-import { RunningProgram } from '../run.js';
+import { type RunningProgram, startPooler, startPostgres, type TestServer } from '@toystore/harness';
+import { startProgram } from '../run.js';
 
 export interface Stack {
   /** The blog's database library, such as `typeorm` or `prisma`. It names a file in `fixtures/blog/stores`. */
@@ -80,7 +80,7 @@ export class Blog {
   }
 
   async startInstance(url: string, follow: object = {}): Promise<void> {
-    const instance = new RunningProgram(this.application, process.execPath, ['dist/main.js'], {
+    const instance = startProgram(this.application, process.execPath, ['dist/main.js'], {
       PORT: new URL(url).port,
       DATABASE_URL: this.connectionTarget.url,
       STORE: this.stack.store,

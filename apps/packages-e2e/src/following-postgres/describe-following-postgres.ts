@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPooler } from '@quorumkit/leader/internal/testing';
+import { hasPooler } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
 import { compile, copyFixtures, installInto } from '../fresh-application.js';
 import { installAhead } from '../install-ahead.js';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreeBasePort } from '@toystore/lab';
 import { checkout } from '../readme-programs.js';
-import { run, RunningProgram } from '../run.js';
+import { run, startProgram } from '../run.js';
 
 let folder: string;
 let url: string;
@@ -41,7 +41,7 @@ describe('the package installed from a git URL of this repository', () => {
     const port = await findFreeBasePort();
     const npx = ['--yes', url];
 
-    const store = new RunningProgram(shop, 'npx', [...npx, 'up', '--port', String(port), '--data-dir', './shop']);
+    const store = startProgram(shop, 'npx', [...npx, 'up', '--port', String(port), '--data-dir', './shop']);
     try {
       const welcome = await store.printed('Ctrl-C stops everything');
       const hinted = (what: string): string => new RegExp(`^ +(.*?) +${what}$`, 'm').exec(welcome)?.[1] ?? '';

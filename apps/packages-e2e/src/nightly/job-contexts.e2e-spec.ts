@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { compile, copyFixtures, installInto, packLibraries } from '../fresh-application.js';
 import { exampleIn } from '../readme-programs.js';
 import { run } from '../run.js';

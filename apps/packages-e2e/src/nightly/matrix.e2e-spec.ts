@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { counterProgram, expectThreeToCountTogether, expectCountSurvivesKill } from '../counting.js';
 import { describeNest10 } from '../describe-nest-10.js';
 import { describeOtherOrms } from '../following-postgres/describe-following-postgres.js';

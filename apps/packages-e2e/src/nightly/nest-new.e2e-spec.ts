@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
 import { withApplicationOnPostgres } from '../following-postgres/application-on-postgres.js';
 import { packLibraries, readText, replaceOnce } from '../fresh-application.js';

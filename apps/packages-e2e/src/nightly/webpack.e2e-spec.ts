@@ -2,7 +2,7 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { withApplicationOnPostgres } from '../following-postgres/application-on-postgres.js';
 import { compile, copyFixtures, installInto, packLibraries } from '../fresh-application.js';
 import { run } from '../run.js';

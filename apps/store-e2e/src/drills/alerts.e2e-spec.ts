@@ -3,7 +3,7 @@ import { cp, mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasEtcd, startEtcd } from '@quorumkit/leader/internal/testing';
+import { hasEtcd, startEtcd } from '@toystore/harness';
 import { Shoppers } from '../shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from '../store-under-test.js';
 import { hasPrometheus, monitoringFolder, Prometheus } from '../monitoring/prometheus.js';

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual, promisify } from 'node:util';
-import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { isIntended, type Properties } from './cache-changes.js';
 import { EarlierRelease, previousRelease } from './earlier-release.js';
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { freePort } from '@quorumkit/leader/testing';
-import { hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasEtcd, startEtcd, type TestServer } from '@toystore/harness';
 
 const run = promisify(execFile);
 

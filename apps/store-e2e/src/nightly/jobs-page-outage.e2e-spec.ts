@@ -2,10 +2,10 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { LeaderJob, LeaderJobs, LeaderJobsModule, LeaderModule } from '@quorumkit/leader';
-import { engineAt, hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { engineAt } from '@quorumkit/leader/internal/testing';
 import type { Browser, Page } from 'playwright-core';
+import { hasPostgres, Relay, startPostgres, type TestServer } from '@toystore/harness';
 import { hasBrowser, launchBrowser } from '../browser.js';
-import { openSlowLink, type SlowLink } from '../slow-link.js';
 
 let endRun = (): void => undefined;
 
@@ -22,7 +22,7 @@ class Syncs {
   let browser: Browser;
   let page: Page;
   let server: TestServer;
-  let link: SlowLink;
+  let link: Relay;
   let leader: INestApplication;
   let follower: INestApplication;
   let openedAt: number;
@@ -54,7 +54,7 @@ class Syncs {
   }
 
   function throughLink(): string {
-    return Object.assign(new URL(server.url), { port: new URL(link.url).port }).href;
+    return Object.assign(new URL(server.url), { port: link.port }).href;
   }
 
   beforeAll(async () => {
@@ -64,7 +64,7 @@ class Syncs {
 
   beforeEach(async () => {
     server = await startPostgres();
-    link = await openSlowLink(Number(new URL(server.url).port), () => 0);
+    link = await Relay.to(Number(new URL(server.url).port));
     leader = await start('leader', server.url);
     follower = await start('follower', throughLink());
     await leader.get(LeaderJobs).schedule('sync', { id: 'a', at: new Date() });

@@ -19,6 +19,7 @@ const parts = [
   'apps/order',
   'apps/frontend',
   'libs',
+  'tools/harness',
   'tools/lab',
   'data/toys.csv',
   'tsconfig.base.json',

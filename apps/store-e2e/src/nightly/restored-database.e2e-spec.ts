@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { namedBlock } from '../named-block.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 

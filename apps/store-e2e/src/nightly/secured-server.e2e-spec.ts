@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { EtcdAdministrator, hasEtcd, startEtcd, TestAuthority } from '@quorumkit/leader/internal/testing';
+import { EtcdAdministrator, hasEtcd, startEtcd, TestAuthority } from '@toystore/harness';
 import { labMain } from '../lab-up.js';
 import { startStoreUnderTest } from '../store-under-test.js';
 

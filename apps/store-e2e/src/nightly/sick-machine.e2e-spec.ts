@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { ReplicaStatus } from '@quorumkit/leader';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import type { StatusReport } from '@toystore/lab';
 import { until } from '../store-under-test.js';
 import { addressOf, Deployment, machines, spare, urlOf } from '../three-machines/deployment.js';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { PriceFleet } from '@toystore/chaos/instances';
+import { hasEtcd, hasPostgres, polling } from '@toystore/harness';
 import { until } from '../store-under-test.js';
 
 const program = new URL('../../../../tools/chaos/dist/instances/price-process.js', import.meta.url);
@@ -24,11 +24,11 @@ function writeEverywhere({ ports }: PriceFleet): Promise<readonly number[]> {
 
 /** A sudden slowdown may cost an election, so this waits for two successful rounds in a row. */
 async function untilAdapted(fleet: PriceFleet): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  for (let successes = 0; successes < 2; await sleep(500)) {
-    if (performance.now() > deadline) throw new Error('Writes still fail a minute after the slowdown.');
+  let successes = 0;
+  await polling({ limitMs: 60_000, everyMs: 500 })('writes to succeed after the slowdown', async () => {
     successes = (await writeEverywhere(fleet)).every((status) => status === 200) ? successes + 1 : 0;
-  }
+    return successes === 2;
+  });
 }
 
 (hasPostgres && hasEtcd ? describe : describe.skip)('three application processes with coherent caches', () => {
@@ -42,7 +42,7 @@ async function untilAdapted(fleet: PriceFleet): Promise<void> {
       PriceFleet.during({ engine, size: 3, isPartitionable: true, program }, async (fleet) => {
         const relays = fleet.instances.flatMap((instance) => instance[link] ?? []);
         for (const delayMs of delaysMs) {
-          for (const relay of relays) relay.roundTripMs = delayMs;
+          for (const relay of relays) relay.roundTripMs = () => delayMs;
           await untilAdapted(fleet);
           const leader = await fleet.leader();
 
@@ -50,7 +50,7 @@ async function untilAdapted(fleet: PriceFleet): Promise<void> {
 
           expect((await fleet.leader())?.port).toBe(leader?.port);
         }
-        for (const relay of relays) relay.roundTripMs = 0;
+        for (const relay of relays) relay.roundTripMs = () => 0;
         await fleet.untilAllCache();
       }),
     400_000,
@@ -68,7 +68,7 @@ async function untilAdapted(fleet: PriceFleet): Promise<void> {
         const slow = (await fleet.leader())!;
 
         // The steps are small enough for the lease to adapt, so that it does not expire.
-        for (let ms = 50; ms <= 800; ms += 50, await sleep(500)) slow[link]!.roundTripMs = ms;
+        for (let ms = 50; ms <= 800; ms += 50, await sleep(500)) slow[link]!.roundTripMs = () => ms;
         await until(
           'another instance leads',
           async () => ![undefined, slow.port].includes((await fleet.leader())?.port),

@@ -2,7 +2,6 @@ import 'reflect-metadata';
 
 import { once } from 'node:events';
 import { get as httpGet, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
 import { describe, expect, it } from '@jest/globals';
@@ -19,6 +18,7 @@ import {
   type NestInterceptor,
 } from '@nestjs/common';
 import { finalize, shareReplay, tap, type Observable } from 'rxjs';
+import { until } from '@toystore/harness';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { createGate } from '../testing/gate.js';
@@ -26,10 +26,6 @@ import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached } from './cached.decorator.js';
 
 type FirstRun = (request: IncomingMessage, response: ServerResponse) => Promise<unknown>;
-
-async function until(condition: () => boolean) {
-  while (!condition()) await setImmediate();
-}
 
 describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) => {
   const startApplication = routeApplication(adapter);
@@ -40,7 +36,10 @@ describe.each(adapters)('a load whose client disconnects, on %s', (_, adapter) =
     @Controller('report')
     @UseInterceptors(CacheInterceptor)
     class Reports {
-      @Get() @Cached({ inputs: () => [] }) find(@Req() request: { raw?: never }, @Res({ passthrough: true }) reply: { raw?: never }) {
+      @Get() @Cached({ inputs: () => [] }) find(
+        @Req() request: { raw?: never },
+        @Res({ passthrough: true }) reply: { raw?: never },
+      ) {
         return ++runs === 1 ? firstRun(request.raw ?? (request as never), reply.raw ?? (reply as never)) : laterRun();
       }
     }

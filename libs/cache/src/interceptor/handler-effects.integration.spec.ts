@@ -2,7 +2,6 @@ import 'reflect-metadata';
 
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { createRequire } from 'node:module';
-import { setImmediate } from 'node:timers/promises';
 
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import {
@@ -20,6 +19,7 @@ import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { map, raceWith, ReplaySubject } from 'rxjs';
+import { until } from '@toystore/harness';
 
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
@@ -60,7 +60,10 @@ async function start(platform: string, { options, prepare, handler }: Setup) {
   @Controller('toys')
   @UseInterceptors(CacheInterceptor)
   class ToysController {
-    @Get() @Cached({ inputs: () => [], ...options }) async list(@Req() request: Request, @Res({ passthrough: true }) reply: Reply) {
+    @Get() @Cached({ inputs: () => [], ...options }) async list(
+      @Req() request: Request,
+      @Res({ passthrough: true }) reply: Reply,
+    ) {
       return versioned(await handler(request, reply), { epoch: 1, sequence: 1 });
     }
   }
@@ -82,10 +85,6 @@ async function start(platform: string, { options, prepare, handler }: Setup) {
     return { status: response.status, body: await response.text(), headers, how: headers['cache-status'] };
   }
   return { get, cache, scheduler, loadsEnded: () => until(() => cache.runtime.state.fillsInFlight === 0) };
-}
-
-async function until(condition: () => boolean) {
-  while (!condition()) await setImmediate();
 }
 
 describe.each([

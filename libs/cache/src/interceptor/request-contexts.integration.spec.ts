@@ -2,7 +2,6 @@ import 'reflect-metadata';
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
-import { setImmediate } from 'node:timers/promises';
 
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import {
@@ -22,6 +21,7 @@ import {
 import { APP_INTERCEPTOR, NestFactory, REQUEST } from '@nestjs/core';
 import type * as Cls from 'nestjs-cls';
 import { map } from 'rxjs';
+import { until } from '@toystore/harness';
 
 import { adapters } from '../../test/route-application.js';
 import { CacheInterceptor } from './cache.interceptor.js';
@@ -103,10 +103,6 @@ const apps: INestApplication[] = [];
 
 afterEach(() => Promise.all(apps.splice(0).map((app) => app.close())));
 
-async function until(condition: () => boolean) {
-  while (!condition()) await setImmediate();
-}
-
 describe.each(adapters)('a cached route on %s', (_, adapter) => {
   async function start(
     { imports = [], providers, scope = Scope.DEFAULT, prepare }: Context,
@@ -186,7 +182,10 @@ describe.each(adapters)('a cached route on %s', (_, adapter) => {
   it('has no hits if an interceptor injects the same request-scoped provider, even indirectly', async () => {
     const { get } = await start(inProvider, (totals) => totals.set(42));
 
-    expect([await get(), await get()]).toMatchObject([withTotal, { ...withTotal, how: 'cache; fwd=bypass; detail=inputs' }]);
+    expect([await get(), await get()]).toMatchObject([
+      withTotal,
+      { ...withTotal, how: 'cache; fwd=bypass; detail=inputs' },
+    ]);
   });
 
   it('has hits if the handler changes a request-scoped provider that no interceptor injects', async () => {

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
 import {
@@ -20,6 +20,7 @@ import {
 } from '@nestjs/common';
 import { APP_INTERCEPTOR } from '@nestjs/core';
 import { BehaviorSubject, catchError, firstValueFrom, map, of, retry, take, throwError, timer, toArray } from 'rxjs';
+import { until } from '@toystore/harness';
 
 import { after, before, isHit, oneRoute, requestOf } from '../../test/one-route.js';
 import { adapters, routeApplication } from '../../test/route-application.js';
@@ -35,10 +36,6 @@ const followedBy = (later: NestInterceptor, options?: CachedOptions) => [
 ];
 const setHeader = (context: ExecutionContext, name: string, value: string): void =>
   void context.switchToHttp().getResponse().header(name, value);
-
-async function until(condition: () => boolean) {
-  while (!condition()) await setImmediate();
-}
 
 describe.each(adapters)('a request for a cached route on %s', (_, adapter) => {
   const start = routeApplication(adapter);

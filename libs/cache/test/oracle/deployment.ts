@@ -1,10 +1,10 @@
 import type { Server } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { polling, type Until } from '@toystore/harness';
 
 import { CacheInvalidationModule, CoherentCache } from '../../src/index.js';
 import { shopModule, Toys } from './application.js';
@@ -22,13 +22,7 @@ export interface Instance {
 
 export const hasLease = ({ cache }: Instance): boolean => cache.explain('leases/any').leaseInForce;
 
-export async function until(condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`Timed out waiting for ${String(condition)}`);
-    await sleep(5);
-  }
-}
+export const until: Until = polling({ limitMs: 60_000, everyMs: 5 });
 
 /** Starts the instances of a mode, and stops them after `use`. */
 export async function withInstances<T>(

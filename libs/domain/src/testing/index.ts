@@ -1,3 +1,2 @@
 export { type Reaction, type Script, ScriptedOrderGroup } from '../frontend/testing/scripted-order-group.js';
 export { FakeCatalog } from '../order/testing/fake-catalog.js';
-export { until } from '../order/testing/shopper.js';

@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { until } from '@toystore/harness';
 import type { MemberOptions } from '../primitives/member.js';
 import type { ReplicaStatus } from '../nest/hosting/replica-status.js';
 import { LeaderModule } from '../nest/leader.module.js';
@@ -10,7 +11,6 @@ import type { ReplicatedLog } from '../group/replicated-log/replicated-log.js';
 import { replicatedLogToken } from '../nest/tokens.js';
 import { LeaderDirectory } from './leader-directory.js';
 import { freePort } from '../testing/free-port.js';
-import { until } from '../../test/until.js';
 import { Counter } from '../../test/state-machines/counters.js';
 import { afterTest, temporaryFolder } from '../../test/after-test.js';
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { hasEtcd, hasPostgres, polling, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { Election } from '../group/election/election.js';
 import { GroupExistsError, StaleFenceError } from '../primitives/errors/leader-errors.js';
 import { groupFenceStoreToken } from '../nest/fencing/fence-store-token.js';
@@ -17,7 +18,6 @@ import { ReplicatedStateMachine } from '../nest/decorators/replicated-state-mach
 import { electionToken, replicatedLogToken } from '../nest/tokens.js';
 import { etcd } from './etcd/index.js';
 import { postgres } from './postgres/index.js';
-import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from './testing/server-process.js';
 import { freeUrl } from '../../test/loopback.js';
 import { Notes } from '../../test/state-machines/notes.js';
 
@@ -50,15 +50,7 @@ async function inApplication<T>(
 
 /** Proposes a command, and retries until this process, the group's only member, has become the leader. */
 async function propose(log: ReplicatedLog<string, number>, name: string, key: string) {
-  const deadline = performance.now() + 45_000;
-  for (;;) {
-    try {
-      return await log.propose(name, { key });
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 10));
-    }
-  }
+  return polling({ limitMs: 45_000, everyMs: 10, retriesErrors: true })('a leader', () => log.propose(name, { key }));
 }
 
 async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { until } from '@toystore/harness';
 import { type Instance, onEachEngine } from '../../test/jobs/job-instances.js';
-import { until } from '../../test/until.js';
 import type { JobAttempt, JobRow, JobRun } from './job-views.js';
 import { AroundJob } from './nest/around-job.decorator.js';
 import { LeaderCron, type LeaderCronOptions } from './nest/leader-cron.decorator.js';

@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import type { Provider, Type } from '@nestjs/common';
 import { SchedulerRegistry } from '@nestjs/schedule';
+import { until } from '@toystore/harness';
 import { type Instance, onEachEngine } from '../../test/jobs/job-instances.js';
-import { until } from '../../test/until.js';
 import { InvalidJobRequestError } from '../primitives/errors/leader-errors.js';
 import { LeaderCron } from './nest/leader-cron.decorator.js';
 import { LeaderInterval } from './nest/leader-interval.decorator.js';

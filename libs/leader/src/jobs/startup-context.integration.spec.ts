@@ -4,8 +4,8 @@ import { type INestApplicationContext, Module, type Type } from '@nestjs/common'
 import { LazyModuleLoader, NestFactory } from '@nestjs/core';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { CronTime } from 'cron';
+import { until } from '@toystore/harness';
 import { afterTest } from '../../test/after-test.js';
-import { until } from '../../test/until.js';
 import type { Election } from '../group/election/election.js';
 import { singleProcess } from '../index.js';
 import { LeaderModule } from '../nest/leader.module.js';

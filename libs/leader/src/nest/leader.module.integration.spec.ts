@@ -6,6 +6,7 @@ import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { Registry } from 'prom-client';
+import { until } from '@toystore/harness';
 import { LeaderDirectory } from '../directory/leader-directory.js';
 import { Election } from '../group/election/election.js';
 import { LeaderOnly } from './decorators/leader-only.guard.js';
@@ -25,7 +26,6 @@ import { ReplicatedStateMachine } from './decorators/replicated-state-machine.de
 import type { CommittedEntry, StateMachine } from '../group/replicated-log/state-machine.js';
 import { LeaderTestingModule } from '../testing/leader-testing.module.js';
 import { InjectElection, InjectReplicatedLog, electionToken, membershipToken, replicatedLogToken } from './tokens.js';
-import { until } from '../../test/until.js';
 import { temporaryFolder } from '../../test/after-test.js';
 import { loopbackMembers } from '../../test/loopback.js';
 import { Total } from '../../test/state-machines/counters.js';

@@ -1,21 +1,7 @@
 // `@quorumkit/leader/internal/testing`: test support for the other projects of this repository. Any release may change it.
 
 export { jobsLeaseMs } from '../engines/engine-options.js';
-export { TestAuthority, type TestCertificate } from '../engines/testing/certificates.js';
 export { engineAt } from '../engines/testing/engine-at.js';
-export { EtcdAdministrator } from '../engines/testing/etcd-administrator.js';
-export { hasPooler, redirectPooler, startPooler } from '../engines/testing/postgres-poolers.js';
-export {
-  hasEtcd,
-  hasPostgres,
-  startEtcd,
-  startEtcdCluster,
-  startEtcdMember,
-  startPostgres,
-  startPostgresPair,
-  startStandby,
-  type TestServer,
-} from '../engines/testing/server-process.js';
 export { type Schedule, neverDue } from '../jobs/calendar/schedule.js';
 export type { HandlerPolicy, JobPolicy } from '../jobs/core/decide-job.js';
 export { ExpectedJobs } from '../jobs/core/expected-jobs.js';

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type INestApplication, Module } from '@nestjs/common';
 import { type AbstractHttpAdapter, NestFactory } from '@nestjs/core';
+import { until } from '@toystore/harness';
 import type { Election } from '../../src/group/election/election.js';
 import type { MemberOptions } from '../../src/primitives/member.js';
 import { raft } from '../../src/group/options/raft-engine.js';
@@ -12,7 +13,6 @@ import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-lo
 import { SystemClock, type Timer } from '../../src/primitives/clock.js';
 import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 import type { PeerTransport } from '../../src/wire/transport/peer-transport.js';
-import { until } from '../until.js';
 import { Counter } from '../state-machines/counters.js';
 import { loopbackMembers } from '../loopback.js';
 

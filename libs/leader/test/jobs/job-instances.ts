@@ -3,14 +3,8 @@ import type { INestApplication, Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { Registry } from 'prom-client';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { engineAt } from '../../src/engines/testing/engine-at.js';
-import {
-  type TestServer,
-  hasEtcd,
-  hasPostgres,
-  startEtcd,
-  startPostgres,
-} from '../../src/engines/testing/server-process.js';
 import type { Election } from '../../src/group/election/election.js';
 import { LeaderJobs } from '../../src/jobs/nest/leader-jobs.js';
 import { LeaderJobsModule } from '../../src/jobs/page/leader-jobs.module.js';

@@ -4,6 +4,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { until } from '@toystore/harness';
 
 import { exchangeRaw } from '../testing/raw-http.js';
 import { createHardenedServer, type RequestHandler } from './server-factory.js';
@@ -45,10 +46,6 @@ async function open(requests: string): Promise<{ client: Socket; accepted: Socke
   const client = send(requests);
   const [accepted] = (await once(server, 'connection')) as [Socket];
   return { client, accepted };
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await nextTurn();
 }
 
 async function turns(count: number): Promise<void> {

@@ -1,5 +1,5 @@
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import type pg from 'pg';
+import { hasPostgres } from '@toystore/harness';
 import { machineConditions, withoutPostgres } from '../harness/conditions.js';
 import { median, medianAndRange, ratiosByRound } from '../harness/figures.js';
 import { interleavedRounds } from '../harness/interleaved-rounds.js';

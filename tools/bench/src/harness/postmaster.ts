@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestServer } from '@quorumkit/leader/internal/testing';
+import type { TestServer } from '@toystore/harness';
 
 /** Returns the id of a PostgreSQL server's main process. */
 export function postmasterOf({ folder }: TestServer): number {

@@ -1,5 +1,5 @@
-import { startPostgres } from '@quorumkit/leader/internal/testing';
 import pg from 'pg';
+import { startPostgres } from '@toystore/harness';
 import { postmasterOf } from './postmaster.js';
 import { startBenchServer, type ServerProcess } from './server-process.js';
 

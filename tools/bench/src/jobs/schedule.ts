@@ -1,4 +1,4 @@
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { machineConditions, withoutPostgres } from '../harness/conditions.js';
 import { interleavedRounds } from '../harness/interleaved-rounds.js';
 import type { Measurement } from '../harness/measurement.js';

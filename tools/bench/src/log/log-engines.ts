@@ -5,7 +5,7 @@ import {
   startPostgres,
   startPostgresPair,
   type TestServer,
-} from '@quorumkit/leader/internal/testing';
+} from '@toystore/harness';
 
 /** The storage of a group's log: embedded Raft, or a server that was started for the measurement. */
 export interface LogEngine {

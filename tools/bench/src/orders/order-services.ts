@@ -1,4 +1,4 @@
-import { hasPostgres, startPostgresPair } from '@quorumkit/leader/internal/testing';
+import { hasPostgres, startPostgresPair } from '@toystore/harness';
 import type { LocalStore } from '@toystore/lab';
 import { cpuMicrosOf, cpuMicrosOfFamily } from '../harness/cpu-time.js';
 import { postmasterOf } from '../harness/postmaster.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { hasPostgres } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@toystore/harness';
 import { type OrderService, plainService } from './order-services.js';
 
 (hasPostgres ? describe : describe.skip)(

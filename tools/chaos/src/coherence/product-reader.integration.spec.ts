@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { until } from '@toystore/harness';
 import { Prng } from '@toystore/simulate/world/prng';
 import { StockBound } from '../verdict/stock-bound.js';
 import { readProducts } from './product-reader.js';
@@ -43,10 +44,6 @@ async function readFrom(answer: (response: ServerResponse, request: number) => v
 function show(response: ServerResponse, quantity: number, cacheStatus = 'frontend; hit; ttl=59'): void {
   const body = JSON.stringify({ data: { name: 'tux', price: 9.99, quantity } });
   response.writeHead(200, { 'cache-status': cacheStatus, 'content-length': body.length }).end(body);
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 afterEach(async () => {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TestServer } from '@quorumkit/leader/internal/testing';
+import type { TestServer } from '@toystore/harness';
 import { LabError, type LocalStore } from '@toystore/lab';
 import { pause } from '../pause.js';
 import type { ProcessFaults } from './process-faults.js';

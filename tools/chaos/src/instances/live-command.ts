@@ -1,5 +1,5 @@
-import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { Option, type Command } from 'commander';
+import { hasEtcd, hasPostgres } from '@toystore/harness';
 import { positiveNumber, wholeNumber } from '@toystore/simulate/command-line/numbers';
 import { runLive, type LiveOptions } from './live-run.js';
 

@@ -6,9 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
-import { startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { Relay, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { PriceTable } from './price-table.js';
-import { Relay } from './relay.js';
 
 export interface FleetOptions {
   /** Where the group stores its log. With `none`, there is no group and the caches are independent. */
@@ -82,8 +81,7 @@ export class PriceFleet {
       child.once('exit', (code) => reject(new Error(`The instance on port ${instance.port} ended with ${code}.`)));
     });
     if (instance.peerPort === instance.port) return;
-    instance.fromPeers = new Relay(instance.port);
-    await instance.fromPeers.listen(instance.peerPort);
+    instance.fromPeers = await Relay.to(instance.port, { port: instance.peerPort });
   }
 
   async kill({ process: child, fromPeers, toLog }: PriceInstance): Promise<void> {
@@ -136,8 +134,8 @@ export class PriceFleet {
   private async onServer(instance: PriceInstance) {
     const log = new URL((this.servers.at(-1) as TestServer).url);
     if (this.options.isPartitionable === true) {
-      instance.toLog = new Relay(Number(log.port));
-      log.port = String(await instance.toLog.listen());
+      instance.toLog = await Relay.to(Number(log.port));
+      log.port = String(instance.toLog.port);
     }
     return { LOG_URL: log.href, LEADER_URL: `http://127.0.0.1:${instance.peerPort}` };
   }

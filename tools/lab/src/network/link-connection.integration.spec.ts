@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { until } from '../../test/until.js';
+import { until } from '@toystore/harness';
 import { earlyBytesMax, LinkConnection } from './link-connection.js';
 import type { LinkCondition } from './link-table.js';
 

@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { freePort } from '@quorumkit/leader/testing';
+import { until } from '@toystore/harness';
 import { isPortFree } from '../topology/free-ports.js';
 import type { LinkCondition } from './link-table.js';
 import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
-import { until } from '../../test/until.js';
 
 // The tests wait for conditions. This timeout only catches a broken proxy, so it allows for a slow machine.
 jest.setTimeout(60_000);

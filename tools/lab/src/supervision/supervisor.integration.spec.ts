@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@toystore/harness';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
@@ -11,7 +12,6 @@ import { continueAtEndOfInput } from './pause-watch.js';
 import type { ReadinessProbe } from './readiness.js';
 import { serviceLogPath } from './service-log.js';
 import { Supervisor } from './supervisor.js';
-import { until } from '../../test/until.js';
 
 // The timeout is generous, because the tests start real processes and the machine may stall for seconds.
 jest.setTimeout(120_000);

@@ -16,7 +16,7 @@ const leftOut = [
   /^tools\/lab\/dist\/serve\//,
   /\/trials\//,
   /\/src\/.*\.ts$/,
-  /\/src\/(.*\/)?testing\//,
+  /\/testing\//,
 ];
 
 /**

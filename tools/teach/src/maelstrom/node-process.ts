@@ -1,7 +1,7 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import type { VirtualClock } from '@quorumkit/raft/internal/testing';
-import { sendSignal } from '../grading/send-signal.js';
+import { sendSignal, spawnGroup } from '@toystore/harness';
 import { Inbox } from './inbox.js';
 import { packetOf, parsePacket, type Packet } from './packet.js';
 import type { Fail } from './guarantees.js';
@@ -84,7 +84,7 @@ export class NodeProcess {
     if (this.starts++ > 0) log(`--- restarted at ${clock.now.toFixed(0)} ms ---\n`);
     mkdirSync(dataDir, { recursive: true });
     const env = { ...process.env, NODE_DATA_DIR: dataDir };
-    const child = spawn(program.executable, program.args, { cwd: program.cwd, env, detached: true });
+    const child = spawnGroup(program.executable, program.args, { cwd: program.cwd, env });
     this.child = child;
     const inbox = (this.inbox = new Inbox((line) => child.stdin.write(`${line}\n`)));
     clock.after(awakeAfterMs, () => this.inbox === inbox && inbox.advance('awake'));

@@ -1,15 +1,15 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sendSignal } from '../grading/send-signal.js';
+import { afterThisProcess, sendSignal, spawnGroup } from '@toystore/harness';
 import { hasProcessTable, listeningPorts, processesWith } from './process-table.js';
 
 const outputCharactersMax = 1500;
 /** A server without SO_REUSEADDR cannot bind its port until the previous process's connections have left TIME_WAIT. */
 const portBusyMsMax = 70_000;
 const assumedStartMs = 3000;
-/** Ends a service when the checker's pipe closes, even if the checker was killed with SIGKILL. */
-const watchdogScript = 'read _; kill -s KILL -- "-$1" $(grep -ls "$2" /proc/[0-9]*/environ | cut -d/ -f3)';
+/** Also ends the processes that have outlived the service's command or left its process group. */
+const watchdogScript = 'kill -s KILL -- "-$1" $(grep -ls "$2" /proc/[0-9]*/environ | cut -d/ -f3)';
 
 /** A shell command in its own process group, so that signals also reach the children of a wrapper script. */
 export class Service {
@@ -94,7 +94,7 @@ export class Service {
     this.addressError = undefined;
     let recent = '';
     const env = { ...process.env, OWN_STORE_SERVICE: this.id };
-    const child = spawn('sh', ['-c', this.command], { cwd: this.cwd, env, detached: true });
+    const child = spawnGroup('sh', ['-c', this.command], { cwd: this.cwd, env });
     const keep = (text: unknown): void => {
       // A long stack trace may follow the error, so the end of the output is not enough to find it.
       recent = `${recent.slice(-outputCharactersMax)}${text}`;
@@ -103,10 +103,7 @@ export class Service {
     };
     child.on('error', keep);
     for (const pipe of [child.stdout, child.stderr]) pipe.setEncoding('utf8').on('data', keep);
-    const watchdog = spawn('sh', ['-c', watchdogScript, 'watchdog', String(child.pid), this.id], {
-      detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
-    });
+    const watchdog = afterThisProcess(['sh', '-c', watchdogScript, 'watchdog', String(child.pid), this.id]);
     this.running = { child, watchdog };
   }
 

@@ -1,8 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { computedOf, type OrderRequest } from '@toystore/contracts';
+import { until } from '@toystore/harness';
 import { type CatalogFault, type CatalogPoint, FakeCatalog } from '../testing/fake-catalog.js';
 import { type LogPoint, ScriptedGroup } from '../testing/scripted-group.js';
-import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
+import { shop, untilSessionIsOpen } from '../testing/shopper.js';
 
 /**
  * Goal: an order is placed exactly once, and its shopper gets its number, whichever process fails at whichever step.
@@ -59,10 +60,10 @@ async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: Ord
     await group.elect(one);
   }
   const result = await shop(group, request);
-  await until(() => {
+  await until('all intents have ended', () => {
     group.catchUp();
     return group.replicas.every(({ machine }) => machine.ledger.legacy.openCount === 0);
-  }, 'all intents have ended');
+  });
 
   expect(result).toMatchObject({ kind: 'placed', orderNumber: 0 });
   const again = await shop(group, request);
@@ -181,14 +182,14 @@ describe('a deposed order leader that has not noticed its successor', () => {
     group.leaveIntent(tuxOrder);
     await group.elect(one);
     const result = one.place(tuxOrder);
-    await until(() => one.machine.ledger.legacy.openCount === 1, 'the intent is open');
+    await until('the intent is open', () => one.machine.ledger.legacy.openCount === 1);
 
     // Make `two` the leader without notifying `one`, which keeps serving and still has a catalog call in flight.
     group.term += 1;
     group.leader = two;
     two.catchUp();
     two.service.leadership.beginTerm({ group: 'orders', term: group.term });
-    await until(() => two.machine.ledger.orderCount === 1, 'the new leader has placed it');
+    await until('the new leader has placed it', () => two.machine.ledger.orderCount === 1);
     release();
     one.catchUp();
 
@@ -210,7 +211,7 @@ describe('the leader of the order service', () => {
     });
 
     void one.place(tuxOrder);
-    await until(() => group.leader === undefined, 'it has left');
+    await until('it has left', () => group.leader === undefined);
 
     expect(one.service.leadership.isServing).toBe(false);
     expect(catalog.stock.get('tux')).toBe(10);

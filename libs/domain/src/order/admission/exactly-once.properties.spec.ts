@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { computedOf, type OrderRequest } from '@toystore/contracts';
+import { until } from '@toystore/harness';
 import { type CatalogFault, FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop } from '../testing/shopper.js';
 
 /**
  * Goal: with many concurrent shoppers that each send their order twice, and with faults at any step, every key gets one
@@ -109,11 +110,11 @@ async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[],
   try {
     await group.elect(first);
     const results = await Promise.all([...orders, ...orders].map((each) => shop(group, each)));
-    await until(() => {
+    await until('all orders have ended', () => {
       group.catchUp();
       const isRecorded = group.leader?.service.leadership.unrecordedCount === 0;
       return isRecorded && group.replicas.every(({ machine }) => machine.ledger.legacy.openCount === 0);
-    }, 'all orders have ended');
+    });
 
     for (const [position, each] of orders.entries()) {
       const [one, two] = [results[position], results[position + orders.length]];

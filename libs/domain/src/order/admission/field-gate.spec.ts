@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { orderQuantityMax, priceCentsMax } from '@toystore/contracts';
+import { until } from '@toystore/harness';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop } from '../testing/shopper.js';
 
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
@@ -78,10 +79,10 @@ describe('an order with a shopper’s note (an optional field that earlier relea
       return 'go on';
     };
     void one.place(noted('a'));
-    await until(() => !one.isAlive, 'it is sold');
+    await until('it is sold', () => !one.isAlive);
 
     await group.elect(two);
-    await until(() => two.machine.ledger.orderCount === 1, 'it is recorded');
+    await until('it is recorded', () => two.machine.ledger.orderCount === 1);
 
     expect(two.machine.ledger.findOrder(0)?.note).toBe('for Ada');
   });

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { OrderRequest } from '@toystore/contracts';
+import { until } from '@toystore/harness';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { until, untilSessionIsOpen } from '../testing/shopper.js';
+import { untilSessionIsOpen } from '../testing/shopper.js';
 
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
@@ -40,12 +41,12 @@ describe('an order with a highest cost', () => {
     let record: (() => void) | undefined;
     group.at = () => new Promise((resolve) => (record = resolve));
     void one.place(order(14_097));
-    await until(() => record !== undefined, 'the catalog has refused the order');
+    await until('the catalog has refused the order', () => record !== undefined);
     record = undefined;
     catalog.prices.set('tux', 1);
     group.crash(one);
     await group.elect(two);
-    await until(() => record !== undefined, 'the new leader proposes the refusal');
+    await until('the new leader proposes the refusal', () => record !== undefined);
 
     const results = Promise.all([two.place(order()), two.place({ ...order(), quantity: 4 })]);
     group.at = () => undefined;

@@ -2,11 +2,12 @@ import { Logger } from '@nestjs/common';
 import { describe, expect, it } from '@jest/globals';
 import { InMemoryCluster, ManualClock } from '@quorumkit/leader/testing';
 import { CatalogClient } from '@toystore/contracts';
+import { until } from '@toystore/harness';
 import { LogVersion } from '../../upgrade/log-version.js';
 import { OrderStateMachine } from '../ledger/order-state-machine.js';
 import { createOrderService, type OrderReplicaParts, type OrderLog } from '../order-service.js';
 import { FakeCatalog } from '../testing/fake-catalog.js';
-import { soon, until } from '../testing/shopper.js';
+import { soon } from '../testing/shopper.js';
 
 /**
  * Goal: orders are placed exactly once with the real election and the real log, as they are with `ScriptedGroup`.
@@ -74,14 +75,14 @@ describe('three order replicas with real Raft elections and logs', () => {
     const kill = async (): Promise<void> => {
       for (let kills = 0; kills < killsMax; kills++) {
         await until(
-          () => numbers.size + rejections >= (kills + 1) * (orderCount / (killsMax + 2)),
           'some orders are placed',
+          () => numbers.size + rejections >= (kills + 1) * (orderCount / (killsMax + 2)),
         );
-        await until(() => cluster.leader !== undefined, 'there is a leader');
+        await until('there is a leader', () => cluster.leader !== undefined);
         const victim = cluster.leader?.id ?? 'r1';
         await cluster.crash(victim);
         services.get(victim)?.waiters.shortenDeadlines(0);
-        await until(() => cluster.leader !== undefined, 'there is another leader');
+        await until('there is another leader', () => cluster.leader !== undefined);
         await cluster.startMember(victim);
       }
     };
@@ -99,10 +100,10 @@ describe('three order replicas with real Raft elections and logs', () => {
     const time = keepTime();
     try {
       await Promise.all([shopAll(), kill()]);
-      await until(() => {
+      await until('all replicas have everything', () => {
         const ledgers = cluster.members.map(({ stateMachine }) => stateMachine.ledger);
         return ledgers.every((ledger) => ledger.legacy.openCount === 0 && ledger.orderCount === numbers.size);
-      }, 'all replicas have everything');
+      });
     } finally {
       isOver = true;
       await time;

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
+import { until } from '@toystore/harness';
 import { FakeCatalog, type CatalogFault } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { until, untilSessionIsOpen } from '../testing/shopper.js';
+import { untilSessionIsOpen } from '../testing/shopper.js';
 import { LeaderTerm } from './leader-term.js';
 
 let catalog: FakeCatalog;
@@ -127,7 +128,7 @@ describe('a catalog whose calls keep failing', () => {
   ])('is described by its last failure: %s', async (fault, text) => {
     catalog.at = () => fault;
     void place('a');
-    await until(() => leader.service.reachability.consecutiveFailures > 2, 'a new session has failed too');
+    await until('a new session has failed too', () => leader.service.reachability.consecutiveFailures > 2);
 
     expect(await place('b')).toEqual(notPlaced(`the catalog ${text}`));
     expect(logged).toEqual([expect.stringContaining(`The catalog ${text}`)]);

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { until } from '@toystore/harness';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
+import { shop, untilSessionIsOpen } from '../testing/shopper.js';
 
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
@@ -36,7 +37,7 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
 
     await group.elect(two);
     const { sales } = two.service.leadership;
-    await until(() => sales?.isOpen === true || sales?.mismatch !== undefined, 'the handshake has ended');
+    await until('the handshake has ended', () => sales?.isOpen === true || sales?.mismatch !== undefined);
 
     expect(sales?.mismatch).toContain('lacks the last 1 of the recorded sales');
     expect(await two.place(orderOf('b'))).toMatchObject({ kind: 'unavailable' });
@@ -56,14 +57,14 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
   it('lets the next leader log every sale that the crashed leader had not logged, also from earlier batches', async () => {
     group.at = () => new Promise(() => undefined);
     void one.place(orderOf('a'));
-    await until(() => catalog.executions.size === 1, 'the first is sold');
+    await until('the first is sold', () => catalog.executions.size === 1);
     void one.place(orderOf('b'));
-    await until(() => catalog.executions.size === 2, 'the second is sold');
+    await until('the second is sold', () => catalog.executions.size === 2);
 
     group.at = () => undefined;
     group.crash(one);
     await group.elect(two);
-    await until(() => two.machine.ledger.orderCount === 2, 'both are placed');
+    await until('both are placed', () => two.machine.ledger.orderCount === 2);
 
     expect(await shop(group, orderOf('b'))).toMatchObject({ kind: 'placed', orderNumber: 1, replayed: true });
     expect(two.machine.ledger.soldDigest).toBe(catalog.soldDigest);
@@ -72,7 +73,7 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
   it('immediately rejects orders that were not yet sent to the catalog when the leader is deposed', async () => {
     const release = catalog.holdCalls();
     const placing = one.place(orderOf('a'));
-    await until(() => one.service.leadership.unrecordedCount === 1, 'the first is pending');
+    await until('the first is pending', () => one.service.leadership.unrecordedCount === 1);
     const waiting = one.place(orderOf('b'));
 
     const elected = group.elect(two);
@@ -91,13 +92,13 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
     group.at = () => new Promise((resolve) => (record = resolve));
     const order = (key: string) => one.place(orderOf(key));
     const many = ['a', 'b', 'c', 'd', 'e'].map(order);
-    await until(() => catalog.executions.size === 5, 'five are sold');
+    await until('five are sold', () => catalog.executions.size === 5);
 
     const few = [order('f'), order('g')];
     await new Promise((resolve) => setImmediate(resolve));
     expect(catalog.executions.size).toBe(5);
     const third = order('h');
-    await until(() => catalog.executions.size === 8, 'three are worth a call');
+    await until('three are worth a call', () => catalog.executions.size === 8);
     const last = order('i');
     group.at = () => undefined;
     record();
@@ -128,7 +129,7 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
       return catalog.isDown ? 'break' : 'go on';
     };
     const placing = one.place(orderOf('a'));
-    await until(() => !one.service.reachability.isReachable, 'the catalog is given up');
+    await until('the catalog is given up', () => !one.service.reachability.isReachable);
     const late = await one.place(orderOf('b'));
 
     catalog.at = () => 'go on';
@@ -157,7 +158,7 @@ describe('hold() on the sales batcher (pauses sales for a consistent read of the
     const batcher = one.service.leadership.sales!;
     const releaseCalls = catalog.holdCalls();
     const placing = shop(group, orderOf('a'));
-    await until(() => one.service.leadership.unrecordedCount === 1, 'the first is pending');
+    await until('the first is pending', () => one.service.leadership.unrecordedCount === 1);
 
     const held = batcher.hold(60_000);
     const waiting = shop(group, orderOf('b'));
@@ -177,7 +178,7 @@ describe('hold() on the sales batcher (pauses sales for a consistent read of the
 
     expect(batcher.release('first')).toBe(true);
     const waiting = shop(group, orderOf('a'));
-    await until(() => one.service.leadership.unrecordedCount === 1, 'the order is pending');
+    await until('the order is pending', () => one.service.leadership.unrecordedCount === 1);
 
     expect([catalog.executions.size, batcher.release('second')]).toEqual([0, true]);
     expect(await waiting).toMatchObject({ kind: 'placed' });

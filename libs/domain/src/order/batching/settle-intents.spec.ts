@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { until } from '@toystore/harness';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop } from '../testing/shopper.js';
 
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
@@ -33,7 +34,7 @@ describe('orders that release 0.1.0 has logged but not yet debited from the stoc
     group.leaveIntent(orderOf('old'));
     catalog.isDown = true;
     await group.elect(one);
-    await until(() => !one.service.reachability.isReachable, 'the catalog is given up');
+    await until('the catalog is given up', () => !one.service.reachability.isReachable);
 
     catalog.isDown = false;
 
@@ -48,7 +49,7 @@ describe('orders that release 0.1.0 has logged but not yet debited from the stoc
     const calls = watchDebits('break');
 
     await group.elect(one);
-    await until(() => one.machine.ledger.orderCount === 300, 'all are placed');
+    await until('all are placed', () => one.machine.ledger.orderCount === 300);
 
     expect(calls).toEqual([ids.slice(0, 256), ids.slice(0, 256), ids.slice(256)]);
     expect([catalog.stock.get('tux'), catalog.recordedCount]).toEqual([4_700, 44]);

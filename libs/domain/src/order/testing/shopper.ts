@@ -1,7 +1,8 @@
 import type { OrderRequest, PlaceOrderResult } from '@toystore/contracts';
+import { until } from '@toystore/harness';
 import type { ScriptedGroup, ScriptedReplica } from './scripted-group.js';
 
-/** The timeout of the polling helpers below. It is long, so that broken code reaches it but a slow machine does not. */
+/** The timeout of `untilGone`. It is long, so that broken code reaches it but a slow machine does not. */
 const waitTimeoutMs = 30_000;
 
 /** The responses after which a shopper does not retry. */
@@ -36,17 +37,8 @@ export async function shop(group: ScriptedGroup, order: OrderRequest): Promise<F
   throw new Error(`The order of ${order.key} got no final response in 500 attempts.`);
 }
 
-/** Resolves when the condition is true. It polls on a timer, so all pending work can run between two checks. */
-export async function until(condition: () => boolean, what: string): Promise<void> {
-  const giveUpAt = performance.now() + waitTimeoutMs;
-  while (!condition()) {
-    if (performance.now() > giveUpAt) throw new Error(`Waited in vain until ${what}.`);
-    await soon();
-  }
-}
-
 export function untilSessionIsOpen({ service }: ScriptedReplica): Promise<void> {
-  return until(() => service.leadership.sales?.isOpen === true, 'the session is open');
+  return until('the session is open', () => service.leadership.sales?.isOpen === true);
 }
 
 async function untilGone(group: ScriptedGroup, target: ScriptedReplica): Promise<{ kind: 'gone' }> {

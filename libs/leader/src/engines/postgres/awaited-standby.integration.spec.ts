@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres } from '../testing/server-process.js';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { postgres } from './index.js';
 
 (hasPostgres ? describe : describe.skip)(

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { Client } from 'pg';
+import { hasPostgres, startPostgres } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
 import { Reminders, startApplication } from '../../../test/http/server-application.js';
-import { hasPostgres, startPostgres } from '../testing/server-process.js';
 import { postgres } from './postgres.js';
 
 (hasPostgres ? describe : describe.skip)('an application whose PostgreSQL has no free connection', () => {

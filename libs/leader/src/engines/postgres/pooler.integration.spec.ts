@@ -1,10 +1,17 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
+import {
+  hasPooler,
+  hasPostgres,
+  polling,
+  redirectPooler,
+  startPooler,
+  startPostgres,
+  startPostgresPair,
+  type TestServer,
+} from '@toystore/harness';
 import type { SharedLog, SharedLogEngine } from '../../log-store/shared-log.js';
 import { describeSharedLog } from '../../testing/shared-log-conformance.js';
-import { hasPooler, redirectPooler, startPooler } from '../testing/postgres-poolers.js';
-import { hasPostgres, startPostgres, startPostgresPair, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
 
 const withPgBouncer = hasPostgres && hasPooler('pgbouncer') ? describe : describe.skip;
@@ -25,7 +32,7 @@ const engineAt = ({ url }: TestServer, callMs = 30_000): SharedLogEngine => post
 async function opened(engine: SharedLogEngine, name: string): Promise<SharedLog> {
   const log = engine.open(name);
   cleanups.push(() => log.close());
-  await eventually(() => log.open());
+  await retry('the log opens', () => log.open().then(() => true));
   return log;
 }
 
@@ -42,15 +49,7 @@ async function clientOf({ url }: TestServer): Promise<Client> {
   return client;
 }
 
-/** Retries a failing call for up to 40 s, as a member does. */
-async function eventually<Result>(call: () => Promise<Result>): Promise<Result> {
-  for (const deadline = performance.now() + 40_000; ; await sleep(20))
-    try {
-      return await call();
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-    }
-}
+const retry = polling({ limitMs: 40_000, everyMs: 20, retriesErrors: true });
 
 // In session mode, each of the two engines occupies a server connection, and a large snapshot a third one.
 for (const [mode, size] of [
@@ -129,10 +128,10 @@ withPgBouncer('a log that shares one server connection with the application [nee
 
     const reading = log.read(0, 1);
     // Wait until a query has been blocked for longer than the application's timeout.
-    await eventually(async () => {
+    await retry(async () => {
       await admin.query('SELECT pg_stat_clear_snapshot()');
       const waiting = `SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock'`;
-      expect((await admin.query(`${waiting} AND clock_timestamp() - query_start > '250 ms'`)).rows).toHaveLength(1);
+      return (await admin.query(`${waiting} AND clock_timestamp() - query_start > '250 ms'`)).rows.length === 1;
     });
     await admin.query('COMMIT');
 
@@ -172,10 +171,14 @@ withPgBouncer('a log whose pooler changes the server without closing the connect
 
     redirectPooler(pooler, standby);
 
-    await eventually(() => expect(log.read(2, 1)).rejects.toThrow(/standby/));
+    await retry('the rejection', () =>
+      expect(log.read(2, 1))
+        .rejects.toThrow(/standby/)
+        .then(() => true),
+    );
     await primary.crash();
     await (await clientOf(standby)).query('SELECT pg_promote()');
-    expect(await eventually(() => log.append(2, 's1', 's2', record))).toBe('appended');
+    expect(await retry('an append', () => log.append(2, 's1', 's2', record))).toBe('appended');
   });
 
   it('checks the settings of the new server', async () => {
@@ -187,7 +190,11 @@ withPgBouncer('a log whose pooler changes the server without closing the connect
 
     redirectPooler(pooler, unsafe);
 
-    await eventually(() => expect(log.append(1, 'genesis', 's1', record)).rejects.toThrow(/fsync is off/));
+    await retry('the rejection', () =>
+      expect(log.append(1, 'genesis', 's1', record))
+        .rejects.toThrow(/fsync is off/)
+        .then(() => true),
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import type { Mark } from '../../log-store/shared-log.js';
-import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { parsePostgresAddress } from './postgres-address.js';
 import { postgres } from './index.js';
 import { LogConnections } from './log-connections.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from 'pg';
-import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { postgres } from './index.js';
 
 (hasPostgres ? describe : describe.skip)(

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { Client } from 'pg';
-import { hasPostgres, program, startPostgres, startStandby, type TestServer } from '../testing/server-process.js';
+import { hasPostgres, program, startPostgres, startStandby, type TestServer, until } from '@toystore/harness';
 import { postgres, type PostgresOptions } from './index.js';
 import { openingResult } from '../../../test/postgres/opening-result.js';
 
@@ -28,14 +28,8 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       return openingResult(log);
     };
     const untilFollowedBy = async (count: number, condition = 'true'): Promise<void> => {
-      const deadline = performance.now() + 45_000;
-      for (;;) {
-        const { rowCount } = await admin.query(
-          `SELECT FROM pg_stat_replication WHERE state = 'streaming' AND ${condition}`,
-        );
-        if (rowCount === count) return;
-        if (performance.now() > deadline) throw new Error(`${rowCount} connections take the log, not ${count}.`);
-      }
+      const followers = `SELECT FROM pg_stat_replication WHERE state = 'streaming' AND ${condition}`;
+      await until(`${count} followers`, async () => (await admin.query(followers)).rowCount === count, 45_000);
     };
 
     it('opens its log while pg_receivewal and pg_recvlogical stream the write-ahead log, because these clients are not standbys', async () => {
@@ -65,8 +59,7 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
         return rowCount ?? 0;
       };
 
-      const deadline = performance.now() + 20_000;
-      while ((await idle()) < 2 && performance.now() < deadline);
+      await until('two idle connections', async () => (await idle()) >= 2, 20_000);
 
       expect(await idle()).toBe(2);
       await log.close();

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from 'pg';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import type { SharedLog, SharedLogEngine } from '../../log-store/shared-log.js';
-import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
 
 const record = Buffer.from('x');

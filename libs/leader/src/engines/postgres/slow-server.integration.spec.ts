@@ -1,23 +1,13 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import dns from 'node:dns';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
+import { hasPooler, hasPostgres, polling, startPooler, startPostgres, type TestServer } from '@toystore/harness';
 import type { SharedLog, SharedLogEngine } from '../../log-store/shared-log.js';
-import { hasPooler, startPooler } from '../testing/postgres-poolers.js';
-import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
 
 const record = Buffer.from('x');
 
-/** Retries a failing call for up to 20 s, as a member does. */
-async function eventually<Result>(call: () => Promise<Result>): Promise<Result> {
-  for (const deadline = performance.now() + 20_000; ; await sleep(20))
-    try {
-      return await call();
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-    }
-}
+const retry = polling({ limitMs: 20_000, everyMs: 20, retriesErrors: true });
 
 (hasPostgres && hasPooler('pgbouncer') ? describe : describe.skip)(
   'a slow PostgreSQL log [needs a POSIX shell]',
@@ -38,7 +28,7 @@ async function eventually<Result>(call: () => Promise<Result>): Promise<Result> 
     async function opened(engine: SharedLogEngine, name: string): Promise<SharedLog> {
       const log = engine.open(name);
       cleanups.push(() => log.close());
-      await eventually(() => log.open());
+      await retry('the log opens', () => log.open().then(() => true));
       return log;
     }
 
@@ -88,7 +78,7 @@ async function eventually<Result>(call: () => Promise<Result>): Promise<Result> 
 
       expect(rows.filter(({ state }) => state === 'waiting').length).toBeLessThanOrEqual(3);
       expect(failure).toMatch(/is slow: a query has been waiting for \d+ ms/);
-      expect(await eventually(() => log.append(1, 'genesis', 's1', record))).toBe('appended');
+      expect(await retry('an append', () => log.append(1, 'genesis', 's1', record))).toBe('appended');
     });
 
     it('keeps reconnecting while the server connections behind a pooler hang', async () => {
@@ -104,7 +94,7 @@ async function eventually<Result>(call: () => Promise<Result>): Promise<Result> 
       }
 
       await expect(log.read(0, 1)).rejects.toThrow(/timed out after \d+ ms/);
-      expect(await eventually(() => log.read(0, 1))).toHaveLength(1);
+      expect(await retry('a read', () => log.read(0, 1))).toHaveLength(1);
     });
 
     it('appends although every commit takes longer than callMs', async () => {
@@ -117,7 +107,7 @@ async function eventually<Result>(call: () => Promise<Result>): Promise<Result> 
         await admin.query(`CREATE CONSTRAINT TRIGGER delay AFTER INSERT OR UPDATE ON slow.quorumkit_${table}
         INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION delay()`);
 
-      expect(await eventually(() => log.append(1, 'genesis', 's1', record))).toBe('appended');
+      expect(await retry('an append', () => log.append(1, 'genesis', 's1', record))).toBe('appended');
     });
 
     it('connects although name resolution takes longer than callMs', async () => {
@@ -130,7 +120,7 @@ async function eventually<Result>(call: () => Promise<Result>): Promise<Result> 
 
       await expect(log.open()).rejects.toThrow(/after \d+ ms: name resolution is slow/);
 
-      await eventually(() => log.open());
+      await retry('the log opens', () => log.open().then(() => true));
     });
   },
 );

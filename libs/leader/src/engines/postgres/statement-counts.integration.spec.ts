@@ -1,13 +1,12 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
 import { Connection } from 'pg';
+import { hasPostgres, startPostgres, type TestServer, until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
-import { until } from '../../../test/until.js';
 import { LeaderJob } from '../../jobs/nest/leader-job.decorator.js';
 import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
 import type { SharedLog } from '../../log-store/shared-log.js';
 import { LeaderModule } from '../../nest/leader.module.js';
-import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
 
 jest.setTimeout(60_000);

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Test } from '@nestjs/testing';
 import { Client } from 'pg';
+import { hasPostgres, startPostgres, type TestServer, until } from '@toystore/harness';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
-import { until } from '../../../test/until.js';
 import type { Election } from '../../group/election/election.js';
 import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { LeaderJob } from '../../jobs/nest/leader-job.decorator.js';
@@ -15,7 +15,6 @@ import { LeaderModule } from '../../nest/leader.module.js';
 import { electionToken } from '../../nest/tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { postgres } from '../postgres/index.js';
-import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { type Application, GroupOwner } from './group-owner.js';
 
 jest.setTimeout(120_000);

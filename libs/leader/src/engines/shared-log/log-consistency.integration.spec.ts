@@ -1,12 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
 import { Client } from 'pg';
-import { until } from '../../../test/until.js';
+import { hasPostgres, startPostgres, type TestServer, until } from '@toystore/harness';
 import { LeaderCron } from '../../jobs/nest/leader-cron.decorator.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { freePort } from '../../testing/free-port.js';
 import { postgres } from '../postgres/index.js';
-import { type TestServer, hasPostgres, startPostgres } from '../testing/server-process.js';
 
 jest.setTimeout(90_000);
 
@@ -33,7 +32,10 @@ class Ticks {
     await server?.dispose();
   });
 
-  async function runUntil<Result>(what: string, find: (ticks: Ticks, lines: string[]) => Result | undefined | false) {
+  async function runUntil<Result extends string | boolean>(
+    what: string,
+    find: (ticks: Ticks, lines: string[]) => Result | undefined | false,
+  ) {
     const lines: string[] = [];
     const note = (text: string): void => void lines.push(text);
     const leader = LeaderModule.forRoot({
@@ -48,7 +50,7 @@ class Ticks {
     const app = await NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
     return until(what, () => find(app.get(Ticks), lines)).finally(() => app.close());
   }
-  const runJob = (): Promise<boolean> => runUntil('a run', ({ runs }) => runs > 0);
+  const runJob = (): Promise<unknown> => runUntil('a run', ({ runs }) => runs > 0);
   const snapshotAt = (slot: number): string =>
     `INSERT INTO quorumkit.quorumkit_snapshots VALUES ('main', 900, 9, ${slot}, 'other', '{}')`;
 

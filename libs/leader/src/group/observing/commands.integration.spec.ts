@@ -9,16 +9,10 @@ import {
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer, until } from '@toystore/harness';
 import type { Election } from '../election/election.js';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
 import { engineAt } from '../../engines/testing/engine-at.js';
-import {
-  hasEtcd,
-  hasPostgres,
-  startEtcd,
-  startPostgres,
-  type TestServer,
-} from '../../engines/testing/server-process.js';
 import { ApplyError, MemberInUseError, NoLeaderError, NotLeaderError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import type { GroupSettings } from '../options/group-settings.js';
@@ -29,7 +23,6 @@ import { ReplicatedStateMachine } from '../../nest/decorators/replicated-state-m
 import type { CommittedEntry } from '../replicated-log/state-machine.js';
 import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
-import { until } from '../../../test/until.js';
 import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 import { Total } from '../../../test/state-machines/counters.js';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { until } from '@toystore/harness';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { SystemClock } from '../../primitives/clock.js';
-import { until } from '../../../test/until.js';
 
 let cluster: InMemoryCluster<Notes> | undefined;
 

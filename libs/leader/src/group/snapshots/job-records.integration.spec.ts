@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { until } from '@toystore/harness';
 import { onEachEngine } from '../../../test/jobs/job-instances.js';
-import { until } from '../../../test/until.js';
 import { LeaderJob } from '../../jobs/nest/leader-job.decorator.js';
 
 class Mailer {

@@ -4,6 +4,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { until } from '@toystore/harness';
 import type { Election } from '../election/election.js';
 import type { GroupOptions } from '../options/group-options.js';
 import type { MemberOptions } from '../../primitives/member.js';
@@ -14,7 +15,6 @@ import type { ReplicatedLog } from '../replicated-log/replicated-log.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { partNameOf } from '../../log-store/part-name.js';
 import { Diary, notesPerPage } from '../../../test/state-machines/diary.js';
-import { until } from '../../../test/until.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { loopbackMembers } from '../../../test/loopback.js';
 

@@ -1,8 +1,8 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { INestApplication, INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { polling } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
 import type { JobRun } from '../job-views.js';
 import { backlogRequestsMax } from '../requests/request-log.js';
@@ -38,10 +38,7 @@ afterEach(() => Promise.all(apps.map((app) => app.close())));
 const nextWeek = new Date(Date.now() + 7 * 86_400_000);
 const numbers = (length: number) => Array.from({ length }, (_, number) => number);
 
-async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const deadline = performance.now() + 40_000; !(await holds()); await sleep(10))
-    if (performance.now() > deadline) throw new Error(`${holds} did not become true:\n${warnings.join('\n')}`);
-}
+const until = polling({ limitMs: 40_000, everyMs: 10, details: () => warnings });
 
 /** Starts an instance. Without a `port`, it has no HTTP listener, so nothing responds at its URL. */
 async function start(options: SoleGroupOptions, port?: number) {

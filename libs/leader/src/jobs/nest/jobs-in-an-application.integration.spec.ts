@@ -3,6 +3,7 @@ import { type INestApplicationContext, Injectable, Module, Scope } from '@nestjs
 import { NestFactory } from '@nestjs/core';
 import { OnEvent } from '@nestjs/event-emitter';
 import { Cron, CronExpression, ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
+import { until } from '@toystore/harness';
 import type { Fence } from '../../group/election/election.js';
 import { LeaderOnly } from '../../nest/decorators/leader-only.guard.js';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
@@ -11,7 +12,6 @@ import type { LeaderModuleOptions } from '../../nest/leader-module-options.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { LeaderCron } from './leader-cron.decorator.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
-import { until } from '../../../test/until.js';
 import type { JobRun } from '../job-views.js';
 
 const ran = new Map<string, number>();

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { Injectable, Logger } from '@nestjs/common';
+import { until } from '@toystore/harness';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
 import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
 import { onEachEngine } from '../../../test/jobs/job-instances.js';
-import { until } from '../../../test/until.js';
 import { LeaderCron } from './leader-cron.decorator.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
 import { LeaderJob } from './leader-job.decorator.js';

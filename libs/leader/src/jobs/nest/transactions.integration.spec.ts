@@ -1,11 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Test } from '@nestjs/testing';
 import { Client } from 'pg';
+import { hasPooler, hasPostgres, startPooler, startPostgres, type TestServer, until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
-import { until } from '../../../test/until.js';
 import { postgres } from '../../engines/postgres/index.js';
-import { hasPooler, startPooler } from '../../engines/testing/postgres-poolers.js';
-import { hasPostgres, startPostgres, type TestServer } from '../../engines/testing/server-process.js';
 import { singleProcess } from '../../group/options/single-process.js';
 import type { SoleGroupOptions } from '../../nest/leader-module-options.js';
 import { LeaderModule } from '../../nest/leader.module.js';

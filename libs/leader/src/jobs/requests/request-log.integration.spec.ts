@@ -1,8 +1,8 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
+import { until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
-import { until } from '../../../test/until.js';
 import { appendNext, endOf } from '../../log-store/log-end.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { LeaderGroups } from '../../nest/hosting/leader-groups.js';

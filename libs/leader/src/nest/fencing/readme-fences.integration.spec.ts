@@ -19,6 +19,7 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
+import { until } from '@toystore/harness';
 import { Election } from '../../group/election/election.js';
 import { LeaderModule } from '../leader.module.js';
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
@@ -28,7 +29,6 @@ import { Fence } from './fence.decorator.js';
 import { fenceHeader, formatFence } from './fence-header.js';
 import { FencesModule } from './fences.module.js';
 import { RequireFence } from './require-fence.guard.js';
-import { until } from '../../../test/until.js';
 import { temporaryFolder } from '../../../test/after-test.js';
 
 const proof = { 'x-proof': 'that it is one of us' };

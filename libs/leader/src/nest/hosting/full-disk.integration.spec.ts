@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Registry } from 'prom-client';
+import { until } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
 import { LeaderHealthIndicator } from '../monitoring/leader-health.js';
 import { LeaderModule } from '../leader.module.js';
@@ -9,7 +10,6 @@ import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
 import type { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
 import { electionToken, replicatedLogToken } from '../tokens.js';
 import { LeaderGroups } from './leader-groups.js';
-import { until } from '../../../test/until.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 

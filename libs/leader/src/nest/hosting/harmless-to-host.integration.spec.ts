@@ -6,10 +6,9 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import pg from 'pg';
+import { hasPostgres, startPostgres, type TestServer, until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
-import { until } from '../../../test/until.js';
 import { postgres } from '../../engines/postgres/index.js';
-import { type TestServer, hasPostgres, startPostgres } from '../../engines/testing/server-process.js';
 import { LeaderCron, LeaderHealthIndicator, LeaderJobsModule, LeaderModule } from '../../index.js';
 import { freePort } from '../../testing/free-port.js';
 

@@ -19,6 +19,7 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { HealthCheck, HealthCheckService, TerminusModule } from '@nestjs/terminus';
 import { firstValueFrom } from 'rxjs';
+import { until } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
 import { LeaderOnly } from '../decorators/leader-only.guard.js';
 import type { MemberOptions } from '../../primitives/member.js';
@@ -30,7 +31,6 @@ import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.d
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
 import { InjectReplicatedLog, electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
-import { until } from '../../../test/until.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { loopbackMembers } from '../../../test/loopback.js';
 import { Total } from '../../../test/state-machines/counters.js';

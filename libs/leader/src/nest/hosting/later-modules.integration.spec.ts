@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, Module, type OnModuleInit, type Type } from '@nestjs/common';
 import { LazyModuleLoader, NestFactory } from '@nestjs/core';
+import { polling } from '@toystore/harness';
 import type { Election, Fence } from '../../group/election/election.js';
 import { FitToLead } from '../decorators/fit-to-lead.decorator.js';
 import { OnDeposed, OnElected } from '../decorators/leadership-hooks.decorator.js';
@@ -83,13 +84,7 @@ async function start(providers: Type[] = []): Promise<LazyModuleLoader> {
   return app.get(LazyModuleLoader);
 }
 
-async function until(what: string, isTrue: () => boolean): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!isTrue()) {
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}; ${happened.join(', ')}`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-}
+const until = polling({ everyMs: 1, details: () => happened });
 
 const election = (): Election => (app as INestApplicationContext).get(electionToken());
 

@@ -2,8 +2,8 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import type { DynamicModule, Provider } from '@nestjs/common';
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test } from '@nestjs/testing';
+import { until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
-import { until } from '../../../test/until.js';
 import {
   LeaderCron,
   LeaderHealthIndicator,

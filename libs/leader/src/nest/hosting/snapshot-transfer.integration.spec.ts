@@ -1,12 +1,12 @@
 import { type Server as HttpServer, createServer as createHttpServer } from 'node:http';
-import { type AddressInfo, type Server, type Socket, connect, createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
 import type { Envelope } from '@quorumkit/raft';
+import { Relay, until } from '@toystore/harness';
 import { raft } from '../../group/options/raft-engine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import { HostedGroup } from './hosted-group.js';
-import { until } from '../../../test/until.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { listenOnLoopback } from '../../../test/loopback.js';
@@ -17,57 +17,6 @@ const waitMsMax = 60_000;
 jest.setTimeout(150_000);
 
 const chunkBytes = 4096;
-
-/** A proxy that gives a member a fixed address, regardless of its process's port. A test can break its connections. */
-class MemberProxy {
-  isCut = false;
-  target: number | undefined;
-  private readonly sockets = new Set<Socket>();
-
-  private constructor(private readonly server: Server) {}
-
-  static async open(): Promise<MemberProxy> {
-    const server = createServer();
-    const proxy = new MemberProxy(server);
-    server.on('connection', (socket) => proxy.connect(socket));
-    await listenOnLoopback(server);
-    return proxy;
-  }
-
-  get url(): string {
-    return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
-  }
-
-  cut(): void {
-    this.isCut = true;
-    for (const socket of this.sockets) socket.destroy();
-  }
-
-  async close(): Promise<void> {
-    this.cut();
-    await new Promise((resolve) => this.server.close(resolve));
-  }
-
-  private connect(outside: Socket): void {
-    if (this.isCut || this.target === undefined) {
-      outside.destroy();
-      return;
-    }
-    const inside = connect(this.target, '127.0.0.1');
-    for (const [socket, other] of [
-      [outside, inside],
-      [inside, outside],
-    ] as const) {
-      this.sockets.add(socket);
-      socket.pipe(other);
-      socket.on('error', () => other.destroy());
-      socket.on('close', () => {
-        this.sockets.delete(socket);
-        other.destroy();
-      });
-    }
-  }
-}
 
 interface Member {
   readonly group: HostedGroup;
@@ -82,9 +31,14 @@ interface Member {
 async function setUp() {
   const folder = await temporaryFolder('snapshot-transfer-');
   const ids = ['r1', 'r2', 'r3'];
-  const proxies = new Map(await Promise.all(ids.map(async (id) => [id, await MemberProxy.open()] as const)));
+  // A relay gives a member a fixed address, regardless of its process's port.
+  const proxies = new Map(await Promise.all(ids.map(async (id) => [id, await Relay.to(undefined)] as const)));
   for (const proxy of proxies.values()) afterTest(() => proxy.close());
-  const members = ids.map((id, position) => ({ id, url: proxies.get(id)?.url ?? '', priority: 3 - position }));
+  const members = ids.map((id, position) => ({
+    id,
+    url: `http://127.0.0.1:${proxies.get(id)?.port}`,
+    priority: 3 - position,
+  }));
   /** Called for each chunk that is sent to r3. */
   const watch = { sending: (_offset: number, _snapshotIndex: number): void => undefined };
   const watched = (real: PeerTransport): PeerTransport => ({
@@ -113,7 +67,7 @@ async function setUp() {
       decorate: { transport: watched },
     });
     const server = await listen(group);
-    (proxies.get(id) as MemberProxy).target = (server.address() as AddressInfo).port;
+    (proxies.get(id) as Relay).targetPort = (server.address() as AddressInfo).port;
     const notes = new Notes();
     const fail = (error: Error): void => expect(error).toBeUndefined();
     await group.start({
@@ -139,7 +93,7 @@ async function setUp() {
     () => (leader.group.replica?.running.status().firstLogIndex ?? 0) > 1,
     waitMsMax,
   );
-  return { leader, start, watch, toR3: proxies.get('r3') as MemberProxy };
+  return { leader, start, watch, toR3: proxies.get('r3') as Relay };
 }
 
 async function listen(group: HostedGroup): Promise<HttpServer> {

@@ -5,6 +5,7 @@ import { PATH_METADATA } from '@nestjs/common/constants.js';
 import { LazyModuleLoader, MetadataScanner, NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer, until } from '@toystore/harness';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import {
   type ApplicationParts,
@@ -14,16 +15,8 @@ import {
   startApplication,
 } from '../../../test/http/server-application.js';
 import { freeUrl } from '../../../test/loopback.js';
-import { until } from '../../../test/until.js';
 import { etcd } from '../../engines/etcd/index.js';
 import { postgres } from '../../engines/postgres/index.js';
-import {
-  type TestServer,
-  hasEtcd,
-  hasPostgres,
-  startEtcd,
-  startPostgres,
-} from '../../engines/testing/server-process.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';

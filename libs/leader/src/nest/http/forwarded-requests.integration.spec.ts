@@ -29,12 +29,12 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 import { NEVER, type Observable, Subject, concat, filter, firstValueFrom, of } from 'rxjs';
+import { until } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { LeaderModule } from '../leader.module.js';
 import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
-import { until } from '../../../test/until.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 

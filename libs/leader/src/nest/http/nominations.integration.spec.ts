@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { until } from '@toystore/harness';
 import { LeaderDirectory } from '../../directory/leader-directory.js';
 import { HttpMemberCalls, type MemberCalls } from '../../wire/calls/member-calls.js';
 import type { DirectoryEvent } from '../../directory/directory-options.js';
 import { NominatedGroup, type NominatedMember } from '../../../test/http/nominated-group.js';
-import { until } from '../../../test/until.js';
 
 let group: NominatedGroup;
 const closing: (() => Promise<void>)[] = [];

@@ -9,7 +9,7 @@ import { NestFactory, RouterModule } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { filter, firstValueFrom } from 'rxjs';
-import { TestAuthority } from '../../engines/testing/certificates.js';
+import { TestAuthority } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
 import { freePort } from '../../testing/free-port.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';

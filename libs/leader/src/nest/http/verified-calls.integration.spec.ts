@@ -21,6 +21,7 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 import { map } from 'rxjs';
+import { until } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { GroupSettings } from '../../group/options/group-settings.js';
@@ -29,7 +30,6 @@ import { LeaderModule } from '../leader.module.js';
 import { electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
-import { until } from '../../../test/until.js';
 import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 

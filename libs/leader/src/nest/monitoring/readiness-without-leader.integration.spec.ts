@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres, type TestServer, until } from '@toystore/harness';
 import { Reminders, type ServerApplication, startApplication } from '../../../test/http/server-application.js';
-import { until } from '../../../test/until.js';
 import { postgres } from '../../engines/postgres/index.js';
-import { type TestServer, hasPostgres, startPostgres } from '../../engines/testing/server-process.js';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { FitToLead } from '../decorators/fit-to-lead.decorator.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';

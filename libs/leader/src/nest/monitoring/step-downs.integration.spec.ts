@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
 import { Registry } from 'prom-client';
+import { until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { freeUrl } from '../../../test/loopback.js';
-import { until } from '../../../test/until.js';
 import { FitToLead, type HostedGroup, LeaderGroups, LeaderModule } from '../../index.js';
 
 class Health {

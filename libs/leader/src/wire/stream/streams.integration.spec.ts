@@ -4,11 +4,10 @@ import https from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { describe, expect, it } from '@jest/globals';
+import { TestAuthority, until } from '@toystore/harness';
 import type { HostedCall } from './hosted-stream.js';
 import { StreamCaller } from './stream-caller.js';
 import { StreamHost } from './stream-host.js';
-import { TestAuthority } from '../../engines/testing/certificates.js';
-import { until } from '../../../test/until.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { listenOnLoopback } from '../../../test/loopback.js';
 

@@ -1,8 +1,9 @@
 import { chownSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { program, serve, type TestServer, unprivileged } from './server-process.js';
-import { freePort } from '../../testing/free-port.js';
+import { freePort } from './free-port.js';
+import { program, unprivileged } from './installed-programs.js';
+import { serve, type TestServer } from './test-server.js';
 
 /** Connection poolers for PostgreSQL, by the names of their programs in Debian. */
 export type Pooler = 'pgbouncer' | 'pgpool';

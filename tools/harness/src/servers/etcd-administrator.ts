@@ -1,12 +1,10 @@
-import { Agent } from '../../primitives/undici.js';
 import type { TestAuthority } from './certificates.js';
-import type { TestServer } from './server-process.js';
+import type { TestServer } from './test-server.js';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /** Manages the users of a test etcd server. Each user's initial password is the username. */
 export class EtcdAdministrator {
-  private readonly agent = new Agent();
   private readonly origin: string;
 
   constructor(private readonly server: TestServer) {
@@ -72,15 +70,9 @@ export class EtcdAdministrator {
   }
 
   private async call<Answer>(path: string, body: object, headers: Record<string, string> = {}): Promise<Answer> {
-    const response = await this.agent.request({
-      origin: this.origin,
-      path: `/v3/${path}`,
-      method: 'POST',
-      headers,
-      body: JSON.stringify(body),
-    });
-    const text = await response.body.text();
-    if (response.statusCode !== 200) throw new Error(`${path} returned ${response.statusCode}: ${text}`);
+    const response = await fetch(`${this.origin}/v3/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
+    const text = await response.text();
+    if (response.status !== 200) throw new Error(`${path} returned ${response.status}: ${text}`);
     return JSON.parse(text) as Answer;
   }
 }

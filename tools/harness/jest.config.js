@@ -1,0 +1,4 @@
+export default {
+  displayName: 'harness',
+  preset: '../../jest.preset.js',
+};

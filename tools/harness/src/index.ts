@@ -1,0 +1,11 @@
+export { afterThisProcess, sendSignal, spawnGroup } from './process-group.js';
+export { Relay } from './relay.js';
+export { RunningProgram } from './running-program.js';
+export { TestAuthority, type TestCertificate } from './servers/certificates.js';
+export { hasEtcd, startEtcd, startEtcdCluster, startEtcdMember } from './servers/etcd.js';
+export { EtcdAdministrator } from './servers/etcd-administrator.js';
+export { program } from './servers/installed-programs.js';
+export { hasPostgres, type PostgresSetup, startPostgres, startPostgresPair, startStandby } from './servers/postgres.js';
+export { hasPooler, type Pooler, redirectPooler, startPooler } from './servers/postgres-poolers.js';
+export type { TestServer } from './servers/test-server.js';
+export { polling, type Until, until } from './until.js';
