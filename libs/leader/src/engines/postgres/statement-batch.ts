@@ -8,6 +8,9 @@ export interface Statement {
   readonly values?: readonly Value[];
 }
 
+/** Instrumentation that adds SQL comments passes `{ ...query }` to `pg`, and that copy would lack inherited methods. */
+const queryMethods = methodsOf(Query.prototype);
+
 /**
  * Sends unnamed statements in one round trip, and returns their results in order. They end with a single Sync message,
  * so PostgreSQL runs them as one transaction, and a pooler sends all of them to one server connection. Unlike a
@@ -19,20 +22,16 @@ export function sendBatch(client: Client, statements: readonly Statement[]): Pro
     const batch = new Query(statements.map(({ text }) => text).join('; '), (error, results) =>
       error ? reject(error) : resolve([results].flat()),
     );
-    batch.submit = (connection) => submit(connection, statements);
-    client.query(withOwnMethods(batch));
+    client.query(Object.assign(batch, queryMethods, { submit: (to: Connection) => submit(to, statements) }));
   });
 }
 
-/** Instrumentation that adds SQL comments passes `{ ...query }` to `pg`, and that copy would lack inherited methods. */
-function withOwnMethods<Instance extends object>(instance: Instance): Instance {
-  for (
-    let from = Reflect.getPrototypeOf(instance);
-    from && Reflect.getPrototypeOf(from);
-    from = Reflect.getPrototypeOf(from)
-  )
-    for (const name of Object.getOwnPropertyNames(from)) Reflect.set(instance, name, Reflect.get(instance, name));
-  return instance;
+function methodsOf(prototype: object): Record<string, unknown> {
+  const inherited = Object.getPrototypeOf(prototype) as object | null;
+  if (inherited === null) return {};
+  const members = Object.getOwnPropertyNames(prototype).map((name) => [name, Reflect.get(prototype, name)] as const);
+  const methods = Object.fromEntries(members.filter(([, member]) => typeof member === 'function'));
+  return { ...methodsOf(inherited), ...methods };
 }
 
 function submit(connection: Connection, statements: readonly Statement[]): void {

@@ -1,3 +1,4 @@
+import { describe, expect, it } from '@jest/globals';
 import { Prng } from '@quorumkit/raft/testing';
 import { RecordQueue } from './record-queue.js';
 
