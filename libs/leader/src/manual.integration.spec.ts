@@ -3,11 +3,11 @@ import { type INestApplication, Injectable } from '@nestjs/common';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { HealthCheck, HealthCheckService, TerminusModule } from '@nestjs/terminus';
 import { Test } from '@nestjs/testing';
+import { until } from '@toystore/harness';
 import { freePort } from './testing/free-port.js';
 // example: counter
 import { Body, Controller, Get, Module, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { until } from '@toystore/harness';
 import {
   type CommittedEntry,
   ForwardToLeader,

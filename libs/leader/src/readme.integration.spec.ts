@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
+import { until } from '@toystore/harness';
 import { freePort } from './testing/free-port.js';
 // example: smallest
 import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { until } from '@toystore/harness';
 import { LeaderCron, LeaderModule } from './index.js';
 
 @Injectable()
