@@ -1,4 +1,4 @@
-// `npm test`: types, lint, unit tests and the README's tour.
+// `npm test`: types, lint, unit tests, the services' route tests and the README's tour.
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
