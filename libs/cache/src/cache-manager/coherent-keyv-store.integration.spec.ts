@@ -106,6 +106,11 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
   it.each([
     { what: 'a value without a version', key: 'products/tux', problem: 'The value for products/tux has no version' },
     { what: 'no version under a key without a collection', key: 'tux', problem: 'tux has no version' },
+    {
+      what: 'a value that the owner may never invalidate',
+      key: 'related/tux',
+      problem: 'Do not cache this value unless',
+    },
   ])('rejects set() when it is given $what', async ({ key, problem }) => {
     await expect(manager.set(key, { name: 'tux' })).rejects.toThrow(problem);
 

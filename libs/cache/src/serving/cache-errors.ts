@@ -47,7 +47,10 @@ export class FillTimeoutError extends Error {
 
 /**
  * Thrown when another service owns the data, and a load function, a handler or a cache-manager `set` provides a value
- * without a valid version. Nothing was stored. Wrap the result in {@link versioned} or {@link absent}.
+ * without a valid version. Nothing was stored.
+ *
+ * Cache the value only if the owner invalidates its key, or one of its groups, after every write that can change it. In
+ * that case, wrap it in {@link versioned} or {@link absent}.
  */
 export class UnversionedValueError extends Error {
   override readonly name = 'UnversionedValueError';
@@ -57,7 +60,8 @@ export class UnversionedValueError extends Error {
   constructor(readonly key: CacheKey) {
     super(
       `The value for ${key} has no version, and another service owns the data, so the cache cannot determine whether the value predates the last invalidation. ` +
-        'Use versioned(value, { epoch, sequence }) or absent({ epoch, sequence }). The epoch and the sequence are non-negative whole numbers, read in the same event loop turn as the value. Nothing was stored.',
+        'Do not cache this value unless that service invalidates this key, or one of its groups, after every write that can change the value. Otherwise it would be served stale, even with a version. ' +
+        'If it does, use versioned(value, { epoch, sequence }) or absent({ epoch, sequence }). The epoch and the sequence are non-negative whole numbers, read in the same event loop turn as the value. Nothing was stored.',
     );
   }
 }
