@@ -74,7 +74,6 @@ export function describeHostProcess(parent: () => string): void {
 
     expect(Object.entries(found).filter(([, peers]) => peers !== '')).toEqual([
       ['@quorumkit/leader/postgres', 'pg'],
-      ['@quorumkit/leader/internal/testing', 'pg'],
       ['@quorumkit/cache/cache-manager', 'keyv'],
       ['@quorumkit/cache/leader', '@quorumkit/leader'],
       ['@quorumkit/cache/postgres', 'pg'],

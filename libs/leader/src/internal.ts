@@ -11,6 +11,7 @@ export type { SnapshotParts } from './group/replicated-log/state-machine.js';
 export { FileLogStore } from './log-store/file-log-store.js';
 export type { StoreCondition } from './log-store/log-store.js';
 export { nodeFileOps } from './log-store/node-file-ops.js';
+export { FaultDisk } from './log-store/testing/fault-disk.js';
 export { writeFileAtomically } from './log-store/write-file-atomically.js';
 export type { ReplicaStatus } from './nest/hosting/replica-status.js';
 export { OfflineGroup } from './offline/offline-group.js';

@@ -4,7 +4,7 @@ import { buildCommonJs } from './scoped-package/build-commonjs.js';
 import { bundlePackage } from './scoped-package/bundle-package.js';
 import { checkPackedFiles, restoreBuild, trimBuild } from './scoped-package/packed-build.js';
 import { insertBundles, removeBundles } from './scoped-package/packed-bundles.js';
-import { writeRegistryReadme, restoreReadme } from './scoped-package/packed-readme.js';
+import { restoreDocuments, writeRegistryManifest, writeRegistryReadme } from './scoped-package/packed-documents.js';
 import { isQuorumkit, readManifest } from './workspace-package.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -38,6 +38,8 @@ async function prepareFiles(): Promise<void> {
     insertBundles(process.cwd(), await bundlePackage(process.cwd()));
     trimBuild(process.cwd());
     checkPackedFiles(process.cwd());
+    // Last, because the other projects do not compile until the manifest is restored.
+    writeRegistryManifest(process.cwd());
   } catch (error) {
     // npm does not run `postpack` after a failed `prepack`.
     restore();
@@ -47,7 +49,7 @@ async function prepareFiles(): Promise<void> {
 
 /** @returns false if a build has replaced a bundle */
 function restore(): boolean {
-  restoreReadme(root, folder);
+  restoreDocuments(process.cwd());
   const wereIntact = removeBundles(process.cwd());
   restoreBuild(process.cwd());
   return wereIntact;

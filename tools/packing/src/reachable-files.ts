@@ -1,19 +1,19 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import ts from 'typescript';
-import { type ExportTarget, readManifest } from './workspace-package.js';
+import { type ExportTarget, publishedExports, readManifest } from './workspace-package.js';
 
 /** Marks the CommonJS build as such. Node.js reads it, although no module imports it. */
 const commonJsManifest = 'dist/cjs/package.json';
 
 /**
- * The built modules and declaration files that a package's entry points import, directly or indirectly.
+ * The built modules and declaration files that a package's published entry points import, directly or indirectly.
  *
  * @param project the package's folder, to which the results are relative
  * @throws Error if an entry point or an import refers to a file that does not exist
  */
 export function reachableFiles(project: string): ReadonlySet<string> {
-  const entries = Object.values(readManifest(project).exports ?? {}).flatMap(targetsOf);
+  const entries = Object.values(publishedExports(readManifest(project))).flatMap(targetsOf);
   const files = new Set(entries.map((file) => posix.normalize(file)).filter((file) => file.startsWith('dist/')));
   // The loop also visits the files that are added to `files` while it runs.
   for (const file of files) {

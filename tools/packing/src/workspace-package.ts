@@ -27,6 +27,11 @@ export function isQuorumkit({ name }: Manifest): boolean {
   return name.startsWith('@quorumkit/');
 }
 
+/** A package's entry points, without the test support for the other projects of this repository. */
+export function publishedExports({ exports = {} }: Manifest): Readonly<Record<string, ExportTarget>> {
+  return Object.fromEntries(Object.entries(exports).filter(([path]) => path !== './internal/testing'));
+}
+
 export function readManifest(folder: string): Manifest {
   return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 }

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { LogStore, PeerReceiver, PeerTransport } from '@quorumkit/leader';
-import { FaultDisk } from '@quorumkit/leader/internal/testing';
+import { FaultDisk } from '@quorumkit/leader/internal';
 import { type KillPoint, killPoints } from '@toystore/contracts';
 import { MemoryTransport } from '@toystore/contracts/testing';
 import { FaultBoard } from '@toystore/service';

@@ -1,4 +1,5 @@
 import type { PortDecorators } from '@quorumkit/leader';
+import { FaultDisk } from '@quorumkit/leader/internal';
 import type { KillPoint } from '@toystore/contracts';
 import { FaultBoard, type JsonLogger } from '@toystore/service';
 
@@ -8,10 +9,9 @@ export interface InjectedFaults {
   readonly files: NonNullable<PortDecorators['files']>;
 }
 
-/** Sets up fault injection for one process, and logs a warning. The code for disk faults is imported lazily. */
-export async function injectedFaults(points: readonly KillPoint[], logger: JsonLogger): Promise<InjectedFaults> {
+/** Sets up fault injection for one process, and logs a warning. */
+export function injectedFaults(points: readonly KillPoint[], logger: JsonLogger): InjectedFaults {
   logger.warn('FAULT INJECTION IS ON: any caller with the cluster secret can make this process lose data and crash.');
-  const { FaultDisk } = await import('@quorumkit/leader/internal/testing');
   const disk = new FaultDisk({
     beforeSync: (path, unsyncedBytes) => board.pass('before-sync', `${unsyncedBytes} bytes of ${path} are lost`),
   });

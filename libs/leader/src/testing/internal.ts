@@ -1,4 +1,4 @@
-// `@quorumkit/leader/internal/testing`: test support for the other projects of this repository. Any release may change it.
+// `@quorumkit/leader/internal/testing`: test support for the other projects of this repository. It is not published.
 
 export { jobsLeaseMs } from '../engines/engine-options.js';
 export { engineAt } from '../engines/testing/engine-at.js';
@@ -29,5 +29,4 @@ export {
   type SharedLogEngine,
   SharedLogRefusedError,
 } from '../log-store/shared-log.js';
-export { FaultDisk } from '../log-store/testing/fault-disk.js';
 export { InMemoryNetwork } from './in-memory-network.js';

@@ -1,4 +1,4 @@
-// `@quorumkit/raft/internal/testing`: test support for the other projects of this repository. Any release may change it.
+// `@quorumkit/raft/internal/testing`: test support for the other projects of this repository. It is not published.
 
 export type { Checker } from './checkers/checker.js';
 export { EventQueue, type Scheduled } from './event-queue.js';

@@ -1,7 +1,7 @@
 import { isBuiltin } from 'node:module';
 import { join, posix, relative } from 'node:path';
 import { type OutputOptions, type RenderedChunk, rolldown } from 'rolldown';
-import { type ExportTarget, readManifest } from '../workspace-package.js';
+import { type ExportTarget, publishedExports, readManifest } from '../workspace-package.js';
 
 /** The folder of each format's chunks, which hold the code that several entry points share. */
 export const chunksFolder = 'chunks';
@@ -24,11 +24,12 @@ function declareExports({ isEntry, exports }: RenderedChunk): string {
  * @throws Error if the package imports one that it does not declare
  */
 export async function bundlePackage(project: string): Promise<ReadonlyMap<string, string>> {
-  const { exports = {}, dependencies, peerDependencies } = readManifest(project);
+  const manifest = readManifest(project);
+  const { dependencies, peerDependencies } = manifest;
   // Loading tslib as CommonJS defines each of its helpers as a global, so the bundles contain those that they use.
   const declared = Object.keys({ ...dependencies, ...peerDependencies }).filter((name) => name !== 'tslib');
   const isExternal = (id: string): boolean => isBuiltin(id) || declared.some((name) => `${id}/`.startsWith(`${name}/`));
-  const entryPoints = Object.values(exports).flatMap(esModuleOf);
+  const entryPoints = Object.values(publishedExports(manifest)).flatMap(esModuleOf);
   const build = await rolldown({
     input: Object.fromEntries(entryPoints.map((file) => [posix.relative('dist', file).replace(/\.js$/, ''), file])),
     cwd: project,
