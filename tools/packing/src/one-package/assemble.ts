@@ -5,6 +5,7 @@ import { bundledProjects } from '../bundling/bundle-programs.js';
 import { isNestApplication, launcher, launcherFile } from '../bundling/entry-points.js';
 import { reachableFiles } from '../reachable-files.js';
 import { isQuorumkit, type WorkspacePackage, workspacePackages } from '../workspace-package.js';
+import { entryStubs } from './entry-stubs.js';
 import { partsOf } from './parts.js';
 import { withRelativeImports } from './relative-imports.js';
 
@@ -53,6 +54,10 @@ export function assemble(root: string): void {
       });
       writeFileSync(join(target, file), text);
     }
+  }
+  for (const [file, text] of entryStubs(byName)) {
+    mkdirSync(dirname(join(target, file)), { recursive: true });
+    writeFileSync(join(target, file), text);
   }
   writeFileSync(join(target, 'package.json'), `${JSON.stringify({ type: 'module' })}\n`);
   cpSync(join(root, 'data/toys.csv'), join(target, 'data/toys.csv'));

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { join, posix } from 'node:path';
+import { join } from 'node:path';
 import { subset } from 'semver';
 import { readManifest, workspacePackages } from '../workspace-package.js';
+import { entryStubs } from './entry-stubs.js';
 import { partsOf, thirdPartyOf } from './parts.js';
-import { fileFor } from './relative-imports.js';
 
 const root = join(import.meta.dirname, '../../../..');
 const manifest = readManifest(root);
@@ -27,25 +27,14 @@ describe('the root package, as installed from git', () => {
     expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it.each(['leader', 'cache', 'raft'])('exports the public entry points of @quorumkit/%s', (library) => {
-    const own = packages.get(`@quorumkit/${library}`);
-    const paths = Object.keys(own?.manifest.exports ?? {}).filter(
-      (path) => path !== './package.json' && !path.startsWith('./internal'),
+  it('has a stub in both module formats for each public entry point of the libraries, and for no internal one', () => {
+    const stubs = entryStubs(packages);
+
+    expect(stubs.get('entries/raft.js')).toBe("export * from '../libs/raft/dist/index.js';\n");
+    expect(stubs.get('entries/leader/etcd.cjs')).toBe(
+      "module.exports = require('../../libs/leader/dist/cjs/engines/etcd/index.js');\n",
     );
-
-    for (const path of paths) {
-      for (const conditions of [
-        ['import', 'types'],
-        ['import', 'default'],
-        ['require', 'types'],
-        ['require', 'default'],
-      ]) {
-        const inPackage = fileFor(manifest.exports?.[`./${posix.join(library, path)}`], conditions);
-        const inLibrary = fileFor(own?.manifest.exports?.[path], conditions);
-
-        expect([path, inPackage]).toEqual([path, `./${posix.join('dist', own?.folder ?? '', inLibrary ?? '')}`]);
-      }
-    }
+    expect([...stubs.keys()].filter((file) => /internal|package/.test(file))).toEqual([]);
   });
 });
 
@@ -59,6 +48,15 @@ describe('the published packages', () => {
       expect(Object.keys(own).filter((key) => ['repository', 'homepage', 'bugs'].includes(key))).toEqual([]);
     },
   );
+});
+
+it.each([
+  ['@quorumkit/leader', '@quorumkit/raft'],
+  ['@quorumkit/cache', '@quorumkit/leader'],
+])('%s requires the exact version of %s, whose internals it uses', (name, used) => {
+  const { dependencies, peerDependencies } = packages.get(name)?.manifest ?? {};
+
+  expect({ ...dependencies, ...peerDependencies }[used]).toBe(manifest.version);
 });
 
 describe.each(['@quorumkit/leader', '@quorumkit/cache'])('the manifest of %s', (name) => {
