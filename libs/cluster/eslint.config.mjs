@@ -5,7 +5,7 @@ export default [
   ...workspace,
   layers(import.meta.dirname, [
     ['peers'], // the Nest module that the services import
-    ['calls', 'catalog-group', 'engine', 'faults'],
+    ['calls', 'engine', 'faults'],
     ['cache', 'lost-files', 'tracing'],
   ]),
 ];

@@ -38,7 +38,7 @@ async function bootstrap(service: ServiceRun): Promise<void> {
     advertisedUrl: callbackUrl,
     callers: catalogMembers,
   });
-  app.get(CacheLease).start(internalUrl);
+  app.get(CacheLease).start(callbackUrl ?? internalUrl);
   await service.listen(app, { host, port });
 }
 

@@ -1,7 +1,7 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { LeaseRenewer } from '@quorumkit/cache';
 import { BeforeShutdown } from '@toystore/service';
-import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { CallbackAddress } from './callback-address.module.js';
 import { StockReadiness } from './stock-readiness.js';
 
 /** The cache's lease from the catalog. Without a lease nothing is cached, and every read goes to the catalog. */
@@ -9,7 +9,7 @@ import { StockReadiness } from './stock-readiness.js';
 export class CacheLease implements OnModuleInit {
   constructor(
     private readonly renewer: LeaseRenewer,
-    private readonly catalog: CatalogConnection,
+    private readonly callback: CallbackAddress,
     private readonly readiness: StockReadiness,
     private readonly beforeShutdown: BeforeShutdown,
   ) {}
@@ -23,10 +23,10 @@ export class CacheLease implements OnModuleInit {
   /**
    * Requests a lease and keeps renewing it.
    *
-   * @param internalUrl the URL at which this process receives invalidations
+   * @param callbackUrl the URL at which this process receives invalidations
    */
-  start(internalUrl: string): void {
-    this.catalog.callbackUrl = internalUrl;
+  start(callbackUrl: string): void {
+    this.callback.url = callbackUrl;
     this.renewer.start();
     this.readiness.start();
   }

@@ -5,11 +5,11 @@ import { coherentCacheManagerOptions } from '@quorumkit/cache/cache-manager';
 import { headerNames } from '@toystore/contracts';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
 import type { Registry } from 'prom-client';
-import { CatalogConnection } from '../catalog/catalog-connection.js';
 import { readDeadlineMs } from '../catalog/catalog-reader.js';
-import { CatalogModule } from '../catalog/catalog.module.js';
+import { CATALOG_GROUP, type CatalogGroup, CatalogModule } from '../catalog/catalog.module.js';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { CacheLease } from './cache-lease.js';
+import { CallbackAddress, CallbackAddressModule } from './callback-address.module.js';
 import { StockReadiness } from './stock-readiness.js';
 
 /** The timeout for loading a cache entry. The read from the catalog reaches its own deadline first. */
@@ -19,8 +19,8 @@ const fillTimeoutMs = 2 * readDeadlineMs;
 export const PRODUCT_CACHE = Symbol('PRODUCT_CACHE');
 
 const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
-  imports: [CatalogModule],
-  inject: [frontendConfig.KEY, CatalogConnection, HmacAuthenticator, METRICS_REGISTRY],
+  imports: [CatalogModule, CallbackAddressModule],
+  inject: [frontendConfig.KEY, CATALOG_GROUP, CallbackAddress, HmacAuthenticator, METRICS_REGISTRY],
   useFactory: cacheOptions,
 });
 
@@ -32,6 +32,7 @@ const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
 @Module({
   imports: [
     CatalogModule,
+    CallbackAddressModule,
     coherentCache,
     CacheModule.registerAsync({
       imports: [coherentCache],
@@ -47,15 +48,16 @@ export class ProductCacheModule {}
 
 function cacheOptions(
   config: FrontendConfig,
-  catalog: CatalogConnection,
+  catalogs: CatalogGroup,
+  callback: CallbackAddress,
   authenticator: HmacAuthenticator,
   metrics: Registry,
 ): CoherentCacheOptions {
   return {
     name: 'frontend',
     subscriberId: config.nodeId,
-    origin: () => ({ url: catalog.leader.url, receiver: catalog.leader.id }),
-    callbackUrl: () => config.callbackUrl ?? catalog.callbackUrl,
+    origin: () => ({ url: catalogs.lastLeader.url, receiver: catalogs.lastLeader.id }),
+    callbackUrl: () => callback.url,
     // `CacheLease` subscribes to the catalog later, once the internal port can receive its invalidations.
     autoStart: false,
     auth: authenticator.calling,

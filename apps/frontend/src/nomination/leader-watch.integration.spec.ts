@@ -24,7 +24,6 @@ async function watch({
   const did: string[] = [];
   const directory = {
     start: () => void did.push('start'),
-    close: async () => void did.push('close'),
     leader$: () => known,
     checkLeader,
     survey: async () => survey(),
@@ -45,13 +44,11 @@ async function watch({
 }
 
 describe('LeaderWatch (tracks the leader of the order replicas for the frontend)', () => {
-  it('starts leader discovery at startup, and stops it at shutdown', async () => {
+  it('starts leader discovery at startup', async () => {
     const { application, did } = await watch();
     expect(did).toEqual(['start']);
 
     await application.close();
-
-    expect(did).toEqual(['start', 'close']);
   });
 
   it('registers its heartbeat with Nest’s scheduler at the default interval, and removes it at shutdown', async () => {

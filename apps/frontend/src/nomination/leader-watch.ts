@@ -1,8 +1,7 @@
-import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { Interval, SchedulerRegistry } from '@nestjs/schedule';
 import { type Leader, LeaderDirectory } from '@quorumkit/leader';
 import { JsonLogger, Readiness } from '@toystore/service';
-import type { Subscription } from 'rxjs';
 import { type FrontendConfig, frontendConfig, heartbeatIntervalMsDefault } from '../config/frontend.config.js';
 import { leaderReadiness } from './leader-readiness.js';
 import { findMissedLeader, type MissedLeader } from './missed-leader.js';
@@ -14,7 +13,7 @@ export const heartbeatName = 'leader-heartbeat';
  * at startup, after every failed heartbeat, and as soon as a request fails on a dead connection.
  */
 @Injectable()
-export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {
+export class LeaderWatch implements OnApplicationBootstrap {
   /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
   leader: Leader | undefined;
   /** A working leader that this frontend cannot use. It is looked for only while `leader` is undefined. */
@@ -23,7 +22,6 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
   hasFoundLeader = false;
   /** Before the first heartbeat, a missing leader may only mean that discovery has not finished. */
   hasHeartbeatStarted = false;
-  private changes: Subscription | undefined;
   private isHeartbeatRunning = false;
 
   constructor(
@@ -36,7 +34,7 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
 
   onApplicationBootstrap(): void {
     this.readiness.register('leader', () => leaderReadiness(this));
-    this.changes = this.directory.leader$().subscribe((leader) => {
+    this.directory.leader$().subscribe((leader) => {
       this.leader = leader;
       this.missedLeader = undefined;
       if (leader) this.hasFoundLeader = true;
@@ -53,11 +51,6 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
       heartbeatName,
       setInterval(() => void this.heartbeat(), heartbeatIntervalMs),
     );
-  }
-
-  async onApplicationShutdown(): Promise<void> {
-    this.changes?.unsubscribe();
-    await this.directory.close();
   }
 
   /** Checks the leader, and starts an election if it does not respond. Heartbeats do not overlap. */

@@ -1,47 +1,44 @@
 import { Module } from '@nestjs/common';
 import { LeaderDirectory } from '@quorumkit/leader';
-import { CoarseClock } from '@toystore/cluster';
-import { HmacAuthenticator, JsonLogger } from '@toystore/service';
+import { CoarseClock, type GroupConnection, PeerConnections, PeersModule } from '@toystore/cluster';
+import { OrderClient, orderRoutes } from '@toystore/contracts';
+import { JsonLogger } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { logDirectoryEvents } from './directory-log.js';
 import { LeaderWatch } from './leader-watch.js';
 
-/**
- * After an order has had no response for this long, `LeaderDirectory` asks the leader to confirm that it still
- * leads. The other replicas notice a paused leader within 1 s. A leader that confirms is only busy, and the order keeps
- * waiting for it.
- */
-const attemptTimeoutMs = 750;
+/** The injection token of the `OrderGroup`. */
+export const ORDER_GROUP = Symbol('ORDER_GROUP');
+export type OrderGroup = GroupConnection<OrderClient>;
 
-/** Lets the frontend track the order replicas' leader and, if it fails, request that a replica start an election. */
+/** Connects to the order replicas, tracks their leader and, if it fails, requests that a replica start an election. */
 @Module({
+  imports: [PeersModule],
   providers: [
-    {
-      provide: LeaderDirectory,
-      inject: [frontendConfig.KEY, HmacAuthenticator, JsonLogger],
-      useFactory: createDirectory,
-    },
+    { provide: ORDER_GROUP, inject: [frontendConfig.KEY, PeerConnections, JsonLogger], useFactory: connect },
+    { provide: LeaderDirectory, inject: [ORDER_GROUP], useFactory: ({ directory }: OrderGroup) => directory },
     LeaderWatch,
   ],
-  exports: [LeaderDirectory],
+  exports: [ORDER_GROUP, LeaderDirectory],
 })
 export class NominationModule {}
 
-function createDirectory(
-  { members }: FrontendConfig,
-  authenticator: HmacAuthenticator,
-  logger: JsonLogger,
-): LeaderDirectory {
-  return new LeaderDirectory(
-    {
-      group: 'orders',
-      members,
-      auth: authenticator.calling,
-      // Disable the built-in check of the leader, because `LeaderWatch` runs it as a scheduled job.
-      heartbeatIntervalMs: 0,
-      attemptTimeoutMs,
-      trace: logDirectoryEvents(logger),
+function connect({ members }: FrontendConfig, peers: PeerConnections, logger: JsonLogger): OrderGroup {
+  return peers.openGroup({
+    group: 'orders',
+    members,
+    // Disable the built-in check of the leader, because `LeaderWatch` runs it as a scheduled job.
+    heartbeatIntervalMs: 0,
+    // The other replicas notice a paused leader within 1 s.
+    attemptTimeoutMs: 750,
+    trace: logDirectoryEvents(logger),
+    clock: new CoarseClock(),
+    // Orders are sent over one stream, and reads below `/orders/` over another. Lists are large, and use HTTP.
+    toMember: {
+      connections: 64,
+      stream: { takes: ({ method, path }) => method === 'POST' && path === orderRoutes.orders },
+      streamedReads: `${orderRoutes.orders}/`,
     },
-    { clock: new CoarseClock() },
-  );
+    createClient: (transport, id) => new OrderClient(transport, id),
+  });
 }

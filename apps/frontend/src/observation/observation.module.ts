@@ -3,8 +3,7 @@ import { CoherentCache } from '@quorumkit/cache';
 import { LeaderDirectory } from '@quorumkit/leader';
 import { OBSERVER, type Observer } from '@toystore/domain/observer';
 import { ProductCacheModule } from '../cache/product-cache.module.js';
-import { CatalogConnection } from '../catalog/catalog-connection.js';
-import { CatalogModule } from '../catalog/catalog.module.js';
+import { CATALOG_GROUP, type CatalogGroup, CatalogModule } from '../catalog/catalog.module.js';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { NominationModule } from '../nomination/nomination.module.js';
 
@@ -14,7 +13,7 @@ export class ObservationModule implements OnModuleInit {
   constructor(
     @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,
     private readonly orders: LeaderDirectory,
-    private readonly catalog: CatalogConnection,
+    @Inject(CATALOG_GROUP) private readonly catalog: CatalogGroup,
     private readonly cache: CoherentCache,
     @Optional() @Inject(OBSERVER) private readonly observer?: Observer,
   ) {}

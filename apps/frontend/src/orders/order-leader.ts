@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { callLeader } from '@toystore/cluster';
 import {
   type Exchanged,
   type MessageClass,
@@ -6,28 +7,23 @@ import {
   UnexpectedAnswerError,
   UpstreamProblemError,
 } from '@toystore/contracts';
-import { readFromLeader } from '@toystore/domain/frontend';
 import { JsonLogger, ProblemError } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
-import { OrderGroupClient } from './order-group.client.js';
+import { ORDER_GROUP, type OrderGroup } from '../nomination/nomination.module.js';
 import { readFailureProblem, readRetryAfterMs } from './read-failure-problem.js';
 import { requestTargetOf } from './request-target.js';
-
-/** A result that ends the retries: a response of the leader, or one that the transport rejected. */
-type FinalResponse =
-  ({ readonly kind: 'response' } & Exchanged) | { readonly kind: 'unusable'; readonly error: UnexpectedAnswerError };
 
 /** Only this text distinguishes the 404 of a replica's router from a route's own `NotFoundException`. */
 const noRouteDetail = 'No route matches this path.';
 
 /**
  * Calls any GET route on the current leader of the order replicas. It is an extension point for the routes that a fork
- * adds, as docs/contributing/leader-route.md describes. The store's own lookup of an order uses `LookUpOrder` instead.
+ * adds, as docs/contributing/leader-route.md describes.
  */
 @Injectable()
 export class OrderLeader {
   constructor(
-    private readonly group: OrderGroupClient,
+    @Inject(ORDER_GROUP) private readonly group: OrderGroup,
     private readonly logger: JsonLogger,
     @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,
   ) {}
@@ -41,10 +37,9 @@ export class OrderLeader {
    */
   async read<T extends object>(type: MessageClass<T>, path: string): Promise<T> {
     const target = requestTargetOf(path);
-    const { found } = await readFromLeader<FinalResponse>(this.group, this.config.orderDeadlineMs, (leader, options) =>
+    const found = await callLeader(this.group, { deadlineMs: this.config.orderDeadlineMs }, (leader, options) =>
       this.group.replica(leader).get(target, options).catch(unusableOrThrow),
-    );
-    if (found.kind === 'no_leader' || found.kind === 'overloaded') throw readFailureProblem(found.kind);
+    ).catch((error: unknown) => Promise.reject(readFailureProblem(error)));
     if (found.kind === 'unusable') throw this.logUnusable(found.error);
     // The response is parsed after the retries. Otherwise a bug in the route would be retried until the deadline, and
     // then be reported as a missing leader.
@@ -78,7 +73,7 @@ export class OrderLeader {
 }
 
 /** The transport rejects a body that is too long. A retry would receive the same body. */
-function unusableOrThrow(error: unknown): FinalResponse {
+function unusableOrThrow(error: unknown): { readonly kind: 'unusable'; readonly error: UnexpectedAnswerError } {
   if (error instanceof UnexpectedAnswerError) return { kind: 'unusable', error };
   throw error;
 }

@@ -1,6 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { ConnectionFailedError, type OrderResult, type PlaceOrderResult } from '@toystore/contracts';
+import {
+  ConnectionFailedError,
+  type OrderResult,
+  type PlaceOrderResult,
+  UnexpectedAnswerError,
+} from '@toystore/contracts';
 import { publicApp } from '../testing/public-app.js';
 import { type Reaction, ScriptedOrderGroup } from '@toystore/domain/testing';
 
@@ -191,6 +196,18 @@ describe('GET /orders/:number', () => {
       expect(group.lookups).toEqual([]);
     },
   );
+
+  it.each([
+    [401, 'unavailable'],
+    [403, 'bad-gateway'],
+    [500, 'no-leader'],
+  ])('reports a leader that keeps responding with %i as %s', async (status, code) => {
+    const target = { method: 'GET', path: '/orders/0', receiver: 'order-3' };
+
+    const response = await get('0', [new UnexpectedAnswerError(target, { status, reason: 'no' })]);
+
+    expect(response.json()).toMatchObject({ type: `urn:toystore:problem:${code}` });
+  });
 
   it('responds with 503 when no leader is found in time', async () => {
     const response = await get('0', []);

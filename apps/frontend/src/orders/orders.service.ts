@@ -1,15 +1,18 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import type { Leader } from '@quorumkit/leader';
+import { callLeader } from '@toystore/cluster';
 import {
   headerNames,
   type OrderNumber,
   type OrderPlaced,
   type OrderRequest,
   type OrderView,
-  unreachable,
   writeRefusal,
 } from '@toystore/contracts';
-import { LookUpOrder, SubmitOrder } from '@toystore/domain/frontend';
+import { SubmitOrder } from '@toystore/domain/frontend';
 import { type LogFacts, ProblemError } from '@toystore/service';
+import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
+import { ORDER_GROUP, type OrderGroup } from '../nomination/nomination.module.js';
 import { SuggestionsService } from '../products/suggestions.service.js';
 import { unknownProduct } from '../products/unknown-product.js';
 import { OrderMetrics } from './order-metrics.js';
@@ -23,9 +26,10 @@ type Annotate = (facts: LogFacts) => void;
 export class OrdersService {
   constructor(
     private readonly submitOrder: SubmitOrder,
-    private readonly lookUpOrder: LookUpOrder,
+    @Inject(ORDER_GROUP) private readonly group: OrderGroup,
     private readonly suggestions: SuggestionsService,
     private readonly metrics: OrderMetrics,
+    @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,
   ) {}
 
   /** Resolves when the order is durable. It is placed at most once for its key, however often this is called. */
@@ -44,20 +48,22 @@ export class OrdersService {
       : unknownProduct(order.name, similar, extra);
   }
 
-  /** Looks an order up by its number. Every order that has been acknowledged is found. */
+  /** Looks an order up on the leader, which has every order that has been acknowledged. */
   async find(number: OrderNumber, annotate?: Annotate): Promise<OrderView> {
-    const { found, attempts, leader } = await this.lookUpOrder.execute(number);
-    annotate?.({ leader: leader?.id, term: leader?.term, attempts });
-    switch (found.kind) {
-      case 'order':
-        return found.order;
-      case 'absent':
-        throw new ProblemError('order-not-found', `There is no order ${number}.`);
-      case 'overloaded':
-      case 'no_leader':
-        throw readFailureProblem(found.kind);
-      default:
-        return unreachable(found);
+    let attempts = 0;
+    let leader: Leader | undefined;
+    try {
+      const found = await callLeader(this.group, { deadlineMs: this.config.orderDeadlineMs }, (called, options) => {
+        attempts += 1;
+        leader = called;
+        return this.group.replica(called).getOrder(number, options);
+      });
+      if (found.kind === 'order') return found.order;
+    } catch (error) {
+      throw readFailureProblem(error);
+    } finally {
+      annotate?.({ leader: leader?.id, term: leader?.term, attempts });
     }
+    throw new ProblemError('order-not-found', `There is no order ${number}.`);
   }
 }

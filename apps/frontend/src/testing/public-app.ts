@@ -17,10 +17,10 @@ import { JsonLogger, ServiceAdapter } from '@toystore/service';
 import { Page, staticFile } from '@toystore/service/pages';
 import { BehaviorSubject } from 'rxjs';
 import { AppModule } from '../app.module.js';
-import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { CATALOG_GROUP } from '../catalog/catalog.module.js';
 import { frontendConfig, readFrontendConfig } from '../config/frontend.config.js';
 import { ApiDocument } from '../docs/api-document.js';
-import { OrderGroupClient } from '../orders/order-group.client.js';
+import { ORDER_GROUP } from '../nomination/nomination.module.js';
 import { compressLists } from '../products/compressed-lists.js';
 import { STOREFRONT } from '../storefront/storefront.controller.js';
 
@@ -119,9 +119,9 @@ export async function publicApp({
     .useValue(logger)
     .overrideProvider(CatalogClient)
     .useValue(catalog)
-    .overrideProvider(CatalogConnection)
-    .useValue({ directory: idleDirectory([]), leader: { id: 'catalog', url: 'http://catalog.invalid' } })
-    .overrideProvider(OrderGroupClient)
+    .overrideProvider(CATALOG_GROUP)
+    .useValue({ directory: idleDirectory([]), lastLeader: { id: 'catalog', url: 'http://catalog.invalid' } })
+    .overrideProvider(ORDER_GROUP)
     .useValue(group)
     .overrideProvider(LeaderDirectory)
     .useValue(idleDirectory(members))
@@ -140,7 +140,6 @@ export async function publicApp({
 function idleDirectory(members: readonly MemberReport[]): object {
   return {
     start: () => undefined,
-    close: async () => undefined,
     leader$: () => new BehaviorSubject(undefined),
     checkLeader: async () => undefined,
     survey: async () => members,

@@ -1,6 +1,6 @@
 import type { HttpTransport } from '@toystore/contracts';
 import type { FaultBoard } from '@toystore/service';
-import { isSale } from '../catalog/catalog-connection.js';
+import { isSale } from '../catalog/is-sale.js';
 import { withMethods } from '../replication/with-methods.js';
 
 /**

@@ -4,9 +4,8 @@ import type { PortDecorators } from '@quorumkit/leader';
 import { type InjectedFaults, injectedFaults } from '@toystore/cluster';
 import { killPoints } from '@toystore/contracts';
 import { FaultBoard, FaultsController, JsonLogger } from '@toystore/service';
-import type { TransportDecorator } from '../catalog/catalog-connection.js';
 import { withDebitKillPoints } from './debit-kill-points.js';
-import { CATALOG_FAULTS, PORT_FAULTS } from './fault-tokens.js';
+import { CATALOG_FAULTS, PORT_FAULTS, type TransportDecorator } from './fault-tokens.js';
 import { PeerKillPoints } from './peer-kill-points.js';
 import { ReplyKillPoints } from './reply-kill-points.js';
 

@@ -1,16 +1,13 @@
 import { HttpService } from '@nestjs/axios';
 import { Inject, Injectable } from '@nestjs/common';
+import { type Clock, LeaderDirectory, type LeaderDirectoryOptions } from '@quorumkit/leader';
 import { lookUpHost } from '@quorumkit/leader/internal';
 import type { HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { AxiosTransport } from '../calls/axios-transport.js';
+import { GroupConnection, type Peer } from '../calls/group-connection.js';
 import { ReadStream } from '../calls/read-stream.js';
 import { StreamTransport, type StreamTransportOptions } from '../calls/stream-transport.js';
-
-export interface Peer {
-  readonly id: string;
-  readonly url: string;
-}
 
 interface ConnectionOptions {
   /** The maximum number of HTTP connections to the peer. Further calls wait for a free one, within their deadline. */
@@ -21,6 +18,12 @@ interface ConnectionOptions {
   readonly streamedReads?: string;
 }
 
+interface GroupOptions<Client> extends Omit<LeaderDirectoryOptions, 'auth'> {
+  readonly clock?: Clock;
+  readonly toMember: ConnectionOptions;
+  readonly createClient: (transport: HttpTransport, id: string) => Client;
+}
+
 /** Opens authenticated connections to the store's other processes. */
 @Injectable()
 export class PeerConnections {
@@ -29,6 +32,15 @@ export class PeerConnections {
     private readonly authenticator: HmacAuthenticator,
     @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
   ) {}
+
+  /** Returns a connection to a group, which connects lazily. As a provider, it is closed at shutdown. */
+  openGroup<Client>({ clock, toMember, createClient, ...options }: GroupOptions<Client>): GroupConnection<Client> {
+    const directory = new LeaderDirectory({ ...options, auth: this.authenticator.calling }, { clock });
+    return new GroupConnection(directory, (member) => {
+      const transport = this.open(member, toMember);
+      return { transport, client: createClient(transport, member.id) };
+    });
+  }
 
   /** Returns a transport to the peer, which connects lazily. The caller must close the transport. */
   open({ id, url }: Peer, { connections, stream, streamedReads }: ConnectionOptions): HttpTransport {

@@ -5,7 +5,7 @@ import { HttpService } from '@nestjs/axios';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { LeaderDirectory } from '@quorumkit/leader';
 import { AxiosTransport } from '../calls/axios-transport.js';
-import { CatalogGroupTransport } from '../catalog-group/catalog-group-transport.js';
+import { callLeader } from '../calls/call-leader.js';
 
 describe('calls to a peer whose open connections have become useless', () => {
   const call = { method: 'GET', path: '/', deadlineMs: 20_000 } as const;
@@ -60,10 +60,10 @@ describe('calls to a peer whose open connections have become useless', () => {
 
   it('succeed when they are repeated, even if dead connections fill the pool', async () => {
     const directory = new LeaderDirectory({ group: 'g', members: [{ id: 'a', url, priority: 1 }], auth: 'none' });
-    const group = new CatalogGroupTransport({ directory, connect: () => transport });
+    const send = () => callLeader(directory, { ...call, deadlineMs: 10_000 }, (_, sent) => transport.request(sent));
     spoil('silent');
 
-    const calls = [1, 2, 3, 4].map(async () => (await group.request({ ...call, deadlineMs: 10_000 })).status);
+    const calls = [1, 2, 3, 4].map(async () => (await send()).status);
 
     expect(await Promise.all(calls).finally(() => directory.close())).toEqual([200, 200, 200, 200]);
   });

@@ -1,5 +1,3 @@
-export { LookUpOrder, type FoundOrder } from './orders/look-up-order.js';
-export type { OrderGroup, OrderReplica } from './orders/order-group.js';
-export { readFromLeader } from './orders/read-from-leader.js';
-export type { OrderRequest } from '@toystore/contracts';
+export { failureKindOf, UnsettledAttemptError } from './orders/attempt-failure.js';
+export type { OrderGroup } from './orders/order-group.js';
 export { SubmitOrder, type SettledRequest } from './orders/submit-order.js';

@@ -1,4 +1,4 @@
-import { type FailureKind, NotLeaderError } from '@quorumkit/leader';
+import type { FailureKind } from '@quorumkit/leader';
 import { UnexpectedAnswerError } from '@toystore/contracts';
 
 /**
@@ -16,7 +16,7 @@ export class UnsettledAttemptError extends Error {
     response: string,
   ) {
     super(
-      `Replica ${replica} responded with '${response}'. ${definite ? 'Nothing was written' : 'The order may have been placed'}; retry with the same key.`,
+      `Replica ${replica} responded with '${response}'. ${definite ? 'Nothing was written' : 'The order may have been placed'}; the same call can be retried.`,
     );
   }
 }
@@ -32,8 +32,7 @@ const requestTimeout = 408;
  * timed out) and of this module have a `definite` property, which is true if the attempt certainly had no effect. An
  * error without that property indicates a fault in the store, and is classified as `final`.
  */
-export function failureKindOf(error: unknown): FailureKind {
-  if (error instanceof NotLeaderError) return 'notLeader';
+export function failureKindOf(error: unknown): Exclude<FailureKind, 'notLeader'> {
   // The replica rejected the call for a reason outside the order API, such as a wrong cluster secret. A retry would be
   // rejected in the same way.
   if (error instanceof UnexpectedAnswerError && error.definite && error.status !== requestTimeout) return 'final';

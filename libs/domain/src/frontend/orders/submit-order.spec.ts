@@ -40,7 +40,6 @@ describe('SubmitOrder (forwards an order from the frontend to the order leader)'
     const group = new ScriptedOrderGroup({ placements: [placed, placed, placed] });
     const held: (() => void)[] = [];
     const slow = {
-      urlOf: () => undefined,
       replica: () => group.replica(),
       call: (async (...given: Parameters<typeof group.call>) => {
         await new Promise<void>((resolve) => held.push(resolve));
@@ -71,13 +70,6 @@ describe('SubmitOrder (forwards an order from the frontend to the order leader)'
 
     await expect(settled).resolves.toMatchObject({ outcome: placed, attempts: 7 });
     expect(new Set(group.placements.map(({ key }) => key))).toEqual(new Set(['key-1']));
-  });
-
-  it('passes the leader named in a not-leader response on to leader discovery', async () => {
-    const { group, settled } = place(notLeader, placed);
-    await settled;
-
-    expect(group.failures[0]).toMatchObject({ leader: { id: 'order-2', url: 'http://order-2' }, term: 8 });
   });
 
   it('sends the time remaining until the deadline to the replica', async () => {

@@ -1,7 +1,7 @@
 import { type Attempt, BackpressureError, type Leader } from '@quorumkit/leader';
 import type { OrderOutcome, OrderRequest } from '@toystore/contracts';
 import { failureKindOf, UnsettledAttemptError } from './attempt-failure.js';
-import { notLeaderError, type OrderGroup } from './order-group.js';
+import type { OrderGroup } from './order-group.js';
 import { judgeResponse } from './judge-response.js';
 
 /** The outcome of a request, with the number of attempts and the last leader that was called, for the request log. */
@@ -85,9 +85,7 @@ export class SubmitOrder {
     const { indeterminateBefore } = attempt;
     const verdict = judgeResponse(response, indeterminateBefore);
     if (verdict.kind === 'final') return verdict.outcome;
-    throw response.kind === 'not_leader'
-      ? notLeaderError(this.group, leader.id, response)
-      : new UnsettledAttemptError(leader.id, verdict.placedNothing, response.kind);
+    throw new UnsettledAttemptError(leader.id, verdict.placedNothing, response.kind);
   }
 
   /**
@@ -100,7 +98,6 @@ export class SubmitOrder {
     // The directory describes slow members in a string.
     const slowness = error instanceof Error && typeof error.cause === 'string' ? ` (${error.cause})` : '';
     switch (failureKindOf(error)) {
-      case 'notLeader':
       case 'unreachable':
         return {
           kind: 'no_leader',

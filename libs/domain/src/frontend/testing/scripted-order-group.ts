@@ -23,8 +23,6 @@ export class ScriptedOrderGroup implements OrderGroup {
   readonly lookups: number[] = [];
   private placementScript: Reaction<PlaceOrderResult>[] = [];
   private lookupScript: Reaction<OrderResult>[] = [];
-  /** The errors that the attempts in `call` have thrown. */
-  readonly failures: unknown[] = [];
 
   constructor(script: Script = {}) {
     this.play(script);
@@ -33,7 +31,7 @@ export class ScriptedOrderGroup implements OrderGroup {
   play({ placements = [], lookups = [] }: Script): void {
     this.placementScript = [...placements];
     this.lookupScript = [...lookups];
-    for (const record of [this.placements, this.lookups, this.failures]) record.length = 0;
+    for (const record of [this.placements, this.lookups]) record.length = 0;
   }
 
   async call<T>(fn: (leader: Leader, attempt: Attempt) => Promise<T>, options: CallOptions = {}): Promise<T> {
@@ -48,7 +46,6 @@ export class ScriptedOrderGroup implements OrderGroup {
           signal: new AbortController().signal,
         });
       } catch (error) {
-        this.failures.push(error);
         const kind = options.classify?.(error) ?? 'final';
         if (kind === 'final' || (kind === 'indeterminate' && options.retryIndeterminate !== true)) throw error;
         if (kind === 'indeterminate') indeterminate = { error };
@@ -68,10 +65,6 @@ export class ScriptedOrderGroup implements OrderGroup {
         return react(this.lookupScript);
       },
     };
-  }
-
-  urlOf(id: string): string | undefined {
-    return `http://${id}`;
   }
 }
 

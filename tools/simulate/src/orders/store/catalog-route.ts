@@ -1,7 +1,6 @@
 import type { HttpResponse, HttpCall } from '@quorumkit/cache/internal/testing';
-import type { LeaderDirectory } from '@quorumkit/leader';
-import type { TransportResponse, TransportCall } from '@toystore/contracts';
-import { CatalogGroupTransport } from '@toystore/cluster';
+import type { HttpTransport, TransportResponse, TransportCall } from '@toystore/contracts';
+import { GroupConnection, leaderTransport } from '@toystore/cluster';
 import { type Call, sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
@@ -25,10 +24,8 @@ type RoutedResponse = TransportResponse & { readonly value: unknown };
  * with the production transport code.
  */
 export class CatalogRoute {
-  private readonly directory: LeaderDirectory | undefined;
-  private readonly group: CatalogGroupTransport | undefined;
-  /** The last known leader. It is kept while no leader is known, because it may only have been slow. */
-  private leading = 'catalog';
+  private readonly group: GroupConnection<HttpTransport> | undefined;
+  private readonly transport: HttpTransport | undefined;
 
   constructor(
     private readonly store: Store,
@@ -42,38 +39,37 @@ export class CatalogRoute {
       find: (id) => store.catalogNamed(id),
       ...times,
     });
-    directory.leader$().subscribe((leader) => (this.leading = leader?.id ?? this.leading));
-    this.directory = directory;
-    this.group = new CatalogGroupTransport({
-      directory,
-      connect: ({ id }) => ({
+    this.group = new GroupConnection(directory, ({ id }) => {
+      const transport: HttpTransport = {
         request: (call) => this.request(id, call as RoutedCall),
         close: () => Promise.resolve(),
-      }),
+      };
+      return { transport, client: transport };
     });
+    this.transport = leaderTransport(this.group);
   }
 
   start(): void {
-    this.directory?.start();
+    this.group?.directory.start();
   }
 
   async send<T>(request: CatalogRequest<T>): Promise<T> {
-    const { store, from, group } = this;
+    const { store, from, transport } = this;
     const { what, summary, deadlineMs, signal, serve } = request;
-    if (group === undefined) {
+    if (transport === undefined) {
       const { catalog } = store;
       const call = { from, to: catalog.process, what, summary, deadlineMs, signal, serve: () => serve(catalog) };
       return (await sendCall(store.network, call)) as T;
     }
     const [method, path] = what.split(' ') as [TransportCall['method'], string];
     const call: RoutedCall = { method, path, deadlineMs, serve, ...(signal && { signal }) };
-    return ((await group.request(call)) as RoutedResponse).value as T;
+    return ((await transport.request(call)) as RoutedResponse).value as T;
   }
 
   /** Sends a cache's lease request to the last known catalog leader, even if it has since been deposed. */
   callLeading(call: HttpCall): Promise<HttpResponse> {
-    const { store, from, leading } = this;
-    const catalog = store.catalogNamed(leading);
+    const { store, from, group } = this;
+    const catalog = store.catalogNamed(group?.lastLeader.id ?? 'catalog');
     return sendCall(store.network, {
       from,
       to: catalog.process,

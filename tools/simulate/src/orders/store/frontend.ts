@@ -6,9 +6,10 @@ import {
   type HttpCall,
 } from '@quorumkit/cache/internal/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
-import type { OrderNumber, OrderOutcome, OrderRequest } from '@toystore/contracts';
+import { callLeader } from '@toystore/cluster';
+import type { OrderOutcome, OrderRequest, OrderResult } from '@toystore/contracts';
 import { productKey } from '@toystore/domain/products';
-import { LookUpOrder, type FoundOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
+import { failureKindOf, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
 import { describeOrder } from '../../recording/describe-call.js';
 import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
@@ -38,7 +39,7 @@ interface Run {
   readonly invalidations: Endpoint;
   readonly directory: LeaderDirectory;
   readonly placeOrder: SubmitOrder;
-  readonly findOrder: LookUpOrder;
+  readonly orders: OrderGroup;
 }
 
 /** A simulated frontend. It caches products under a lease from the catalog, and sends orders to the current leader. */
@@ -85,7 +86,7 @@ export class Frontend implements Service {
       invalidations: endpoint,
       directory,
       placeOrder: new SubmitOrder(group, options),
-      findOrder: new LookUpOrder(group, options),
+      orders: group,
     };
     lease.start();
     directory.start();
@@ -150,10 +151,17 @@ export class Frontend implements Service {
     };
   }
 
-  async findOrder(number: number): Promise<FoundOrder> {
+  async findOrder(number: number): Promise<OrderResult | { readonly kind: 'no_leader' }> {
     const { run } = this;
     if (run === undefined) return { kind: 'no_leader' };
-    return (await run.findOrder.execute(number as OrderNumber)).found;
+    try {
+      return await callLeader(run.orders, { deadlineMs: this.store.timing.orderDeadlineMs }, (leader, options) =>
+        run.orders.replica(leader).getOrder(number, options),
+      );
+    } catch (error) {
+      if (failureKindOf(error) === 'final') throw error;
+      return { kind: 'no_leader' };
+    }
   }
 
   private async load(route: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
@@ -213,7 +221,6 @@ export class Frontend implements Service {
             }),
         };
       },
-      urlOf: (id) => `http://${id}.invalid`,
     };
   }
 }
