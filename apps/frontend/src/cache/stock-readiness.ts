@@ -12,15 +12,15 @@ const probedName = 'readiness-probe';
 
 /**
  * The check `catalog` of `/health/ready`. A slow link can cost the cache its lease while reads still succeed, so a
- * frontend that has lost its lease is ready until a read fails. One that never had a lease is ready shortly after its
- * first successful read. It sends reads of its own, because shoppers may send none.
+ * frontend that has lost its lease is ready until a probe fails. One that never had a lease is ready shortly after its
+ * first successful probe.
  */
 @Injectable()
 export class StockReadiness implements OnModuleInit {
-  /** When the lease was last seen in force. Undefined until the first lease. */
-  private leaseSeenAt: number | undefined;
-  /** When a probe first found the catalog readable. The wait for the first lease starts then. */
-  private firstReadableAt: number | undefined;
+  /** The latest evidence: a lease in force, or the result of a probe. */
+  private isCatalogReadable = false;
+  /** When the wait for the first lease ends, as a value of `performance.now()`. */
+  private waitEndsAt = Infinity;
   private isStarted = false;
   private isProbing = false;
 
@@ -39,41 +39,29 @@ export class StockReadiness implements OnModuleInit {
     this.isStarted = true;
   }
 
-  /** Reads from the catalog while there is no lease, which keeps `CatalogReader.lastRead` up to date. */
+  /** Reads from the catalog while there is no lease. */
   @Interval(probeIntervalMs)
   async probe(): Promise<void> {
     if (this.observeLease()) return;
     if (!this.isStarted || this.isProbing || this.readiness.isDraining) return;
     this.isProbing = true;
-    await Promise.allSettled([this.catalog.product(probedName)]);
+    const [read] = await Promise.allSettled([this.catalog.product(probedName)]);
     this.isProbing = false;
-    if (this.isCatalogReadable()) this.firstReadableAt ??= performance.now();
+    this.isCatalogReadable = read.status === 'fulfilled' && read.value.kind !== 'unavailable';
+    if (this.isCatalogReadable) this.waitEndsAt = Math.min(this.waitEndsAt, performance.now() + firstLeaseWaitMs);
   }
 
   private check(): ReadinessResult {
-    if (this.observeLease()) return { ready: true };
-    if (this.isCatalogReadable() && !this.isWaitingForFirstLease()) return { ready: true };
+    this.observeLease();
+    if (this.isCatalogReadable && performance.now() >= this.waitEndsAt) return { ready: true };
     return { ready: false, reason: 'no lease from the catalog is in force' };
   }
 
-  /** Returns whether the lease is in force, and records the time if it is. */
+  /** Returns whether the lease is in force, and records that as evidence. */
   private observeLease(): boolean {
-    const { leaseInForce } = this.cache.stats();
-    if (leaseInForce) this.leaseSeenAt = performance.now();
-    return leaseInForce;
-  }
-
-  /** Judges the catalog while there is no lease. The most recent evidence decides. */
-  private isCatalogReadable(): boolean {
-    const { lastRead } = this.catalog;
-    if (lastRead?.succeeded) return true;
-    if (this.leaseSeenAt === undefined) return false;
-    // The lease has expired, but it still counts as evidence until a read fails after it was last seen.
-    return lastRead === undefined || this.leaseSeenAt > lastRead.endedAt;
-  }
-
-  private isWaitingForFirstLease(): boolean {
-    if (this.leaseSeenAt !== undefined) return false;
-    return this.firstReadableAt === undefined || performance.now() < this.firstReadableAt + firstLeaseWaitMs;
+    if (!this.cache.stats().leaseInForce) return false;
+    this.isCatalogReadable = true;
+    this.waitEndsAt = 0;
+    return true;
   }
 }

@@ -40,8 +40,6 @@ const timedOut: Unavailable = {
  */
 @Injectable()
 export class CatalogReader {
-  /** The most recent read that has ended, for the readiness check. `endedAt` is a value of `performance.now()`. */
-  lastRead: { readonly succeeded: boolean; readonly endedAt: number } | undefined;
   /** The keys of the reads that have timed out in this turn of the event loop. See `failQueuedReads`. */
   private readonly timedOutKeys = new Set<string>();
   private readonly currencies = new NextFlight(() =>
@@ -84,11 +82,8 @@ export class CatalogReader {
   ): Promise<T | Unavailable> {
     if (this.timedOutKeys.has(key)) return timedOut;
     try {
-      const result = await sendWithRetry(request);
-      this.lastRead = { succeeded: result.kind !== 'unavailable', endedAt: performance.now() };
-      return result;
+      return await sendWithRetry(request);
     } catch (error) {
-      this.lastRead = { succeeded: false, endedAt: performance.now() };
       if (error instanceof DeadlineExceededError) {
         this.failQueuedReads(key);
         return timedOut;
