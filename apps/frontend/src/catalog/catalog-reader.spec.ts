@@ -1,5 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import {
+  type CallOptions,
   ConnectionFailedError,
   DeadlineExceededError,
   type StockListResult,
@@ -40,6 +41,20 @@ function readerOver(...reactions: (StockResult | Error)[]) {
   };
 }
 
+/** A reader whose catalog never responds. `deadlines` lists the deadline of each request. */
+function readerOverSilence() {
+  jest.useFakeTimers();
+  const deadlines: (number | undefined)[] = [];
+  const hang = (options?: CallOptions): Promise<never> => {
+    deadlines.push(options?.deadlineMs);
+    return Promise.reject(timedOut);
+  };
+  const getProduct = (_: string, options?: CallOptions): Promise<never> => hang(options);
+  return { reader: new CatalogReader({ getProduct, listProducts: hang, getCurrency: hang }), deadlines };
+}
+
+afterEach(() => void jest.useRealTimers());
+
 describe('CatalogReader', () => {
   it('returns the catalog’s response', async () => {
     await expect(readerOver(stock).answer).resolves.toEqual(stock);
@@ -60,16 +75,26 @@ describe('CatalogReader', () => {
     expect(reader.requestCount()).toBe(requestCount);
   });
 
-  it('fails the reads that were queued behind one that timed out, but not later ones', async () => {
-    let requestCount = 0;
-    const hang = () => (requestCount++, Promise.reject(timedOut));
-    const reader = new CatalogReader({ getProduct: hang, listProducts: hang, getCurrency: hang });
+  it('gives a short deadline to a read that was queued behind one that timed out', async () => {
+    const { reader, deadlines } = readerOverSilence();
 
     const [, queued] = await Promise.all([reader.currency(), reader.currency()]);
-    expect([queued, requestCount]).toMatchObject([{ detail: expect.stringContaining('within 3000 ms') }, 1]);
-    await new Promise(setImmediate);
-    await reader.currency();
-    expect(requestCount).toBe(2);
+
+    expect(queued).toMatchObject({ detail: expect.stringContaining('within 3000 ms') });
+    expect(deadlines).toEqual([3000, 250]);
+  });
+
+  it('shortens the deadline only for the same data, and only for 250 ms after a full timeout', async () => {
+    const { reader, deadlines } = readerOverSilence();
+    await reader.product('fox');
+
+    jest.advanceTimersByTime(249);
+    await reader.product('fox');
+    await reader.product('tux');
+    jest.advanceTimersByTime(1);
+    await reader.product('fox');
+
+    expect(deadlines).toEqual([3000, 250, 3000, 3000]);
   });
 
   it('throws when the catalog responds with 500, instead of returning the result "unavailable"', async () => {

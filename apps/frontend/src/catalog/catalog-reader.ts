@@ -20,6 +20,12 @@ export const pagesMax = productsMax / productsPerPage;
 /** The deadline of one read from the catalog. */
 export const readDeadlineMs = 3000;
 
+/**
+ * For this long after a read has timed out, reads of the same data have this deadline instead. Shoppers whose read was
+ * queued behind the first then do not wait for two full deadlines.
+ */
+const shortDeadlineMs = 250;
+
 type CatalogRequest<T> = (deadlineMs: number) => Promise<T>;
 
 const unreachable: Unavailable = {
@@ -40,7 +46,7 @@ const timedOut: Unavailable = {
  */
 @Injectable()
 export class CatalogReader {
-  /** The keys of the reads that have timed out in this turn of the event loop. See `failQueuedReads`. */
+  /** The keys of the reads that have timed out in the last `shortDeadlineMs`. */
   private readonly timedOutKeys = new Set<string>();
   private readonly currencies = new NextFlight(() =>
     this.read('currency', (deadlineMs) => this.catalog.getCurrency({ deadlineMs })),
@@ -80,12 +86,12 @@ export class CatalogReader {
     key: string,
     request: CatalogRequest<T>,
   ): Promise<T | Unavailable> {
-    if (this.timedOutKeys.has(key)) return timedOut;
+    const hasJustTimedOut = this.timedOutKeys.has(key);
     try {
-      return await sendWithRetry(request);
+      return await sendWithRetry(request, hasJustTimedOut ? shortDeadlineMs : readDeadlineMs);
     } catch (error) {
       if (error instanceof DeadlineExceededError) {
-        this.failQueuedReads(key);
+        if (!hasJustTimedOut) this.noteTimeout(key);
         return timedOut;
       }
       if (error instanceof ConnectionFailedError || error instanceof CallAbortedError) return unreachable;
@@ -93,13 +99,9 @@ export class CatalogReader {
     }
   }
 
-  /**
-   * `NextFlight` and the cache may have queued a second read behind the one that has timed out. That read starts in
-   * this turn of the event loop. It fails immediately, so that its shoppers do not wait for a second deadline.
-   */
-  private failQueuedReads(key: string): void {
+  private noteTimeout(key: string): void {
     this.timedOutKeys.add(key);
-    setImmediate(() => this.timedOutKeys.delete(key));
+    setTimeout(() => this.timedOutKeys.delete(key), shortDeadlineMs).unref();
   }
 }
 
@@ -107,10 +109,10 @@ export class CatalogReader {
  * A keep-alive connection that was closed by a restart of the catalog only fails when it is next used, so the request
  * is retried once, within the same deadline. A refused connection is a definite failure and is not retried.
  */
-async function sendWithRetry<T>(request: CatalogRequest<T>): Promise<T> {
-  const deadline = performance.now() + readDeadlineMs;
+async function sendWithRetry<T>(request: CatalogRequest<T>, deadlineMs: number): Promise<T> {
+  const deadline = performance.now() + deadlineMs;
   try {
-    return await request(readDeadlineMs);
+    return await request(deadlineMs);
   } catch (error) {
     if (error instanceof ConnectionFailedError && !error.definite) return request(deadline - performance.now());
     throw error;
