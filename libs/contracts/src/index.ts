@@ -135,6 +135,7 @@ export {
   writePlacedHeaders,
   writeRefusal,
 } from './clients/place-order-result.js';
+export { isMissingRoute, noRouteProblem } from './problem/missing-route.js';
 export { ErrorSummary, problemDetails, ProblemDetails, type ProblemExtensions } from './problem/problem-details.js';
 export { type ProblemCode, problemTypes, problemTypeUri } from './problem/problem-types.js';
 export {

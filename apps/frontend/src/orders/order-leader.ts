@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { callLeader } from '@toystore/cluster';
 import {
   type Exchanged,
+  isMissingRoute,
   type MessageClass,
   readResult,
   UnexpectedAnswerError,
@@ -12,9 +13,6 @@ import { type FrontendConfig, frontendConfig } from '../config/frontend.config.j
 import { ORDER_GROUP, type OrderGroup } from '../nomination/nomination.module.js';
 import { readFailureProblem, readRetryAfterMs } from './read-failure-problem.js';
 import { requestTargetOf } from './request-target.js';
-
-/** Only this text distinguishes the 404 of a replica's router from a route's own `NotFoundException`. */
-const noRouteDetail = 'No route matches this path.';
 
 /**
  * Calls any GET route on the current leader of the order replicas. It is an extension point for the routes that a fork
@@ -50,7 +48,7 @@ export class OrderLeader {
     try {
       return readResult(type, exchanged);
     } catch (error) {
-      if (isMissingRoute(error)) {
+      if (error instanceof UpstreamProblemError && isMissingRoute(error.problem)) {
         const { path, receiver } = exchanged.target;
         const advice = 'Upgrade the order replicas before the frontend.';
         this.logger.write('warn', `the order leader does not have this route. ${advice}`, { leader: receiver, path });
@@ -76,10 +74,4 @@ export class OrderLeader {
 function unusableOrThrow(error: unknown): { readonly kind: 'unusable'; readonly error: UnexpectedAnswerError } {
   if (error instanceof UnexpectedAnswerError) return { kind: 'unusable', error };
   throw error;
-}
-
-function isMissingRoute(error: unknown): boolean {
-  if (!(error instanceof UpstreamProblemError)) return false;
-  const { code, detail } = error.problem;
-  return code === 'method-not-allowed' || (code === 'not-found' && detail === noRouteDetail);
 }

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 
+import { noRouteProblem } from '@toystore/contracts';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
 import { streamCallerOf } from '../auth/stream-caller.js';
@@ -55,7 +56,7 @@ function readBody(body: Buffer, contentType: string | undefined, kind: HardenOpt
 function nothingAt(request: FastifyRequest, routes: RouteTable): ProblemError {
   const methods = routes.methodsAt(request.raw.url ?? '');
   return methods.length === 0
-    ? new ProblemError('not-found', 'No route matches this path.')
+    ? ProblemError.of(noRouteProblem)
     : new ProblemError('method-not-allowed', `This path accepts only ${methods.join(', ')}.`, {
         headers: { allow: methods.join(', ') },
       });
