@@ -22,13 +22,7 @@ export {
   type ToyListResult,
 } from './clients/catalog-client.js';
 export { FaultClient, type FaultResult } from './clients/fault-client.js';
-export {
-  type OrderAuditResult,
-  OrderClient,
-  type OrderResult,
-  type OrdersPageResult,
-  type OrderToPlace,
-} from './clients/order-client.js';
+export { type OrderAuditResult, OrderClient, type OrderResult, type OrderToPlace } from './clients/order-client.js';
 export {
   type ProductResult,
   type ProductsResult,

@@ -215,13 +215,6 @@ describe('OrderClient', () => {
   ])('converts the HTTP response to getOrder() into a typed result (case: %s)', async (_label, response, expected) => {
     await expect(new OrderClient(playing(response)).getOrder(0)).resolves.toEqual(expected);
   });
-
-  it('requests the orders after a given number', async () => {
-    const transport = playing(json({ orders: [], commitIndex: 4, appliedIndex: 4, more: false }));
-
-    await expect(new OrderClient(transport).ordersAfter(-1)).resolves.toMatchObject({ kind: 'page' });
-    expect(transport.calls[0]?.path).toBe('/orders?after=-1');
-  });
 });
 
 describe('StoreClient', () => {

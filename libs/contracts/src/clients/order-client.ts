@@ -2,7 +2,7 @@ import { OrderAudit } from '../audit/order-audit.js';
 import { toDecimal } from '../money/price.js';
 import { writeMaxCost } from '../orders/max-cost.js';
 import { contentOf, type OrderRequest } from '../orders/order-content.js';
-import { OrdersPage, OrderView } from '../orders/order-view.js';
+import { OrderView } from '../orders/order-view.js';
 import { OrderPlacedView } from '../orders/place-order.js';
 import {
   type NotLeader,
@@ -11,7 +11,7 @@ import {
   readPlaced,
   readRejection,
 } from './place-order-result.js';
-import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.js';
+import { headerNames, orderPath, orderRoutes } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
 
 import { readMessage, readProblem, type Unavailable, unavailableOrThrow, unexpected } from './read-response.js';
@@ -28,8 +28,6 @@ export interface OrderToPlace extends OrderRequest {
 
 export type OrderResult =
   { readonly kind: 'order'; readonly order: OrderView } | { readonly kind: 'absent' } | NotLeader | Unavailable;
-
-export type OrdersPageResult = { readonly kind: 'page'; readonly page: OrdersPage } | NotLeader | Unavailable;
 
 export type OrderAuditResult = { readonly kind: 'audit'; readonly audit: OrderAudit } | Unavailable;
 
@@ -77,18 +75,6 @@ export class OrderClient {
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderView, response, target) };
     const problem = readProblem(response);
     if (problem.code === 'order-not-found') return { kind: 'absent' };
-    if (problem.status === 421) return readNotLeader(problem);
-    return unavailableOrThrow(problem, target);
-  }
-
-  /**
-   * Returns up to one page of the committed orders whose number is greater than `after`. Pass −1 to start at the first
-   * order.
-   */
-  async ordersAfter(after: number, options: CallOptions = {}): Promise<OrdersPageResult> {
-    const { response, target } = await this.sender.get(ordersAfterPath(after), options);
-    if (response.status === 200) return { kind: 'page', page: readMessage(OrdersPage, response, target) };
-    const problem = readProblem(response);
     if (problem.status === 421) return readNotLeader(problem);
     return unavailableOrThrow(problem, target);
   }

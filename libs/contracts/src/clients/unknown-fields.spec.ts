@@ -1,9 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 
+import { OrdersPage } from '../orders/order-view.js';
 import { MemoryTransport } from '../testing/memory-transport.js';
 
 import { CatalogClient } from './catalog-client.js';
 import { OrderClient } from './order-client.js';
+import { readResult } from './read-result.js';
 import { StoreClient } from './store-client.js';
 
 const responding = (json: unknown): MemoryTransport =>
@@ -22,7 +24,9 @@ describe('a response with unknown fields from a later release', () => {
     const page = { orders: [order], commitIndex: 1, appliedIndex: 1, more: false };
     const client = new OrderClient(responding({ ...page, orders: [{ ...order, ...later }] }));
 
-    expect(await client.ordersAfter(-1)).toEqual({ kind: 'page', page });
+    const result = await client.get('/orders?after=-1');
+
+    expect(result.kind === 'response' && readResult(OrdersPage, result)).toEqual(page);
   });
 
   it('is accepted by CatalogClient, which drops the unknown fields', async () => {
