@@ -149,7 +149,10 @@ export default tseslint.config(
         'error',
         {
           patterns: [
-            { regex: '^@quorumkit/.*/internal', message: 'Use a supported name, or export it from @toystore/cluster.' },
+            {
+              regex: '^@quorumkit/.*/internal',
+              message: 'Use a supported name, or move the code to @toystore/cluster.',
+            },
           ],
         },
       ],

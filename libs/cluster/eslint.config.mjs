@@ -6,6 +6,6 @@ export default [
   layers(import.meta.dirname, [
     ['peers'], // the Nest module that the services import
     ['calls', 'engine', 'faults'],
-    ['cache', 'lost-files', 'tracing'],
+    ['data-folder', 'lost-files', 'tracing'],
   ]),
 ];

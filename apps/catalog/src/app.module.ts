@@ -1,8 +1,8 @@
 import { Module } from '@nestjs/common';
 import { ConditionalModule, ConfigModule } from '@nestjs/config';
 import { ScheduleModule } from '@nestjs/schedule';
-import { IncomingCallsModule, nodeFileOps } from '@toystore/cluster';
-import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
+import { IncomingCallsModule, openDataFolder } from '@toystore/cluster';
+import { HttpPipelineModule, isFlagOn, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
 import { type CatalogConfig, catalogConfig, schema } from './config/catalog.config.js';
 import { CorrectionsModule } from './corrections/corrections.module.js';
@@ -25,7 +25,7 @@ import { ToysModule } from './toys/toys.module.js';
     ServiceModule.forRootAsync({
       inject: [catalogConfig.KEY],
       useFactory: async (config: CatalogConfig) => {
-        await openDataFolder(config.dataDir, nodeFileOps);
+        await openDataFolder(config.dataDir);
         return config;
       },
     }),

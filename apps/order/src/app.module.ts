@@ -1,7 +1,7 @@
 import { type DynamicModule, Module } from '@nestjs/common';
 import { ConditionalModule, ConfigModule } from '@nestjs/config';
-import { IncomingCallsModule, nodeFileOps } from '@toystore/cluster';
-import { HttpPipelineModule, isFlagOn, openDataFolder, ServiceModule } from '@toystore/service';
+import { IncomingCallsModule, openDataFolder } from '@toystore/cluster';
+import { HttpPipelineModule, isFlagOn, ServiceModule } from '@toystore/service';
 import { AuditModule } from './audit/audit.module.js';
 import { type OrderConfig, orderConfig, schema } from './config/order.config.js';
 import { FaultInjectionModule } from './faults/fault-injection.module.js';
@@ -16,7 +16,7 @@ import { ReplicationModule } from './replication/replication.module.js';
     ServiceModule.forRootAsync({
       inject: [orderConfig.KEY],
       useFactory: async (config: OrderConfig) => {
-        await openDataFolder(config.dataDir, nodeFileOps);
+        await openDataFolder(config.dataDir);
         return config;
       },
     }),

@@ -66,7 +66,6 @@ export { type ServiceModuleOptions, ServiceModule } from './module/service.modul
 export { ProblemError, type ProblemExtra } from './problem/problem-error.js';
 export type { ProblemTranslation } from './problem/problem-of.js';
 export { ProblemFilter } from './problem/problem.filter.js';
-export { DataFolderError, type FolderOps, openDataFolder } from './run/data-folder.js';
 export { type HangUp, onHangUp } from './run/hang-up.js';
 export { requireNotRetired, RetiredStoreError, retirementFileName } from './run/retired-store.js';
 export { runService, type RunServiceOptions, serviceAppOptions, type ServiceRun } from './run/run-service.js';

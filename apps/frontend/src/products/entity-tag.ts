@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import type { Version } from '@quorumkit/cache';
-import { formatVersion } from '@toystore/cluster/cache';
 
 /**
  * Returns the strong ETag (RFC 9110 §8.8.3) of a response that is derived from the catalog's state. It consists of
@@ -9,5 +8,5 @@ import { formatVersion } from '@toystore/cluster/cache';
  */
 export function entityTag(version: Version, contents: string | Buffer): string {
   const digest = createHash('sha256').update(contents).digest('base64url').slice(0, 12);
-  return `"${formatVersion(version)}-${digest}"`;
+  return `"${version.epoch}.${version.sequence}-${digest}"`;
 }

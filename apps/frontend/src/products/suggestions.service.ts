@@ -1,7 +1,6 @@
 import { CACHE_MANAGER } from '@nestjs/cache-manager';
 import { Inject, Injectable } from '@nestjs/common';
 import { type Version, versioned } from '@quorumkit/cache';
-import { variantOf } from '@toystore/cluster/cache';
 import { productKey } from '@toystore/domain/products';
 import type { Cache } from 'cache-manager';
 import { CatalogReader } from '../catalog/catalog-reader.js';
@@ -40,9 +39,9 @@ export class SuggestionsService {
 }
 
 /**
- * Returns the cache key of a "did you mean" suggestion. It extends the product's key, so invalidating that product name
- * also removes the suggestion.
+ * Returns the cache key of a "did you mean" suggestion. It is in the products' collection, which imports and removals
+ * invalidate. It is not the key of any product, because a name has no line break.
  */
 function keyOf(name: string): string {
-  return variantOf(productKey(name), 'suggestion');
+  return productKey(`${name}\nsuggestion`);
 }

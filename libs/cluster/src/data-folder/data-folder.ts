@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { withVolumeAdvice } from '../launch/volume-advice.js';
+import { nodeFileOps } from '@quorumkit/leader/internal';
+import { withVolumeAdvice } from '@toystore/service/launch';
 
 /** Thrown at startup if the data folder cannot be used. */
-export class DataFolderError extends Error {
+class DataFolderError extends Error {
   readonly code = 'DATA_FOLDER_UNUSABLE';
   readonly definite = true;
 
@@ -45,7 +46,7 @@ const reasons: Readonly<Record<string, readonly [why: string, advice: string] | 
   ],
 };
 
-/** The file operations that `openDataFolder` needs. `nodeFileOps` of `@quorumkit/leader` implements them. */
+/** The file operations that `openDataFolder` needs. */
 export interface FolderOps {
   makeFolder(path: string): Promise<void>;
   create(path: string): Promise<{ write(bytes: Uint8Array, offset: number): Promise<number>; close(): Promise<void> }>;
@@ -61,7 +62,7 @@ const probeBytes = 4096;
  *
  * @throws `DataFolderError` if the folder cannot be created or written to.
  */
-export async function openDataFolder(folder: string, files: FolderOps): Promise<void> {
+export async function openDataFolder(folder: string, files: FolderOps = nodeFileOps): Promise<void> {
   const path = join(folder, `start-${randomUUID()}.tmp`);
   try {
     await files.makeFolder(folder);
