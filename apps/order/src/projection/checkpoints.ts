@@ -1,4 +1,9 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
+import type { OrderLedger } from '@toystore/domain/order';
+import { type Columns, csvRows } from './orders-csv.js';
+import type { OrdersFile } from './orders-file.js';
+
+const comparedRowsMax = 2_000;
 
 /**
  * A position up to which `orders.csv` has been verified and synced to disk. A restart verifies the file from its latest
@@ -17,8 +22,27 @@ export interface CsvCheckpoint {
   readonly times?: string;
 }
 
-/** Returns the checkpoints, oldest first. If they are unreadable, it returns none and the whole CSV is verified. */
-export async function readCheckpoints(csvPath: string): Promise<readonly CsvCheckpoint[]> {
+/**
+ * Returns the checkpoints that the ledger has reached, oldest first, or none if the rows before the latest one differ
+ * from the ledger. The file may be left over from another log, or from before a snapshot that added or removed times.
+ */
+export async function usableCheckpoints(
+  csvPath: string,
+  file: OrdersFile,
+  ledger: OrderLedger,
+  columns: Columns,
+): Promise<readonly CsvCheckpoint[]> {
+  const checkpoints = (await readCheckpoints(csvPath)).filter(({ orders }) => orders <= ledger.orderCount);
+  const latest = checkpoints.at(-1);
+  if (latest === undefined) return [];
+  if (columns.includes('time') && latest.times !== ledger.timesCoverage(latest.orders)) return [];
+  const first = Math.max(0, latest.orders - comparedRowsMax);
+  const lastRows = csvRows(ledger.ordersFrom(first, latest.orders - first), columns);
+  return (await file.hasTextBefore(latest.bytes, lastRows)) ? checkpoints : [];
+}
+
+/** If the checkpoints are unreadable, there are none, and the whole CSV is verified. */
+async function readCheckpoints(csvPath: string): Promise<readonly CsvCheckpoint[]> {
   try {
     const stored = JSON.parse(await readFile(checkpointsPath(csvPath), 'utf8')) as unknown;
     return Array.isArray(stored) && stored.every(isCheckpoint) ? stored : [];

@@ -1,10 +1,28 @@
 import type { CsvCopy } from '@toystore/cluster';
 import type { OrderLedger } from '@toystore/domain/order';
-import { columnsOf, csvHeader, csvRows } from './orders-csv.js';
-import { rowsPerWriteMax, VerifiedRows } from './verified-rows.js';
+import { type CsvCheckpoint, usableCheckpoints, writeCheckpoints } from './checkpoints.js';
+import { compareAllowingMissingTimes } from './missing-times.js';
+import { columnsIn, columnsOf, csvHeader, csvRows } from './orders-csv.js';
+import { OrdersFile } from './orders-file.js';
 
+const rowsPerWriteMax = 2_000;
+const ordersPerCheckpoint = 10_000;
 const lostTimes =
   'has times of orders that this replica lacks, as after a snapshot from a release that stores no times';
+
+/** One pass through the open file, from its start or its latest checkpoint. */
+interface Scan {
+  readonly file: OrdersFile;
+  /** An existing file is compared in its own columns, which may be fewer than the current ones. */
+  readonly header: string;
+  /** The number of orders whose rows have been verified or appended. */
+  rowCount: number;
+  checkpoints: readonly CsvCheckpoint[];
+  /** Whether any of those rows and its order differ in that only one of them has a time. */
+  hasOtherTimes: boolean;
+  /** Whether any of those rows has a time that its order lacks. */
+  hasExtraTimes: boolean;
+}
 
 /**
  * Brings `orders.csv` into line with the ledger. The file may be the last record of an order, so nothing in it is ever
@@ -17,7 +35,7 @@ const lostTimes =
  */
 export class OrdersCsvWriter {
   /** Undefined while the file is closed. */
-  private rows: VerifiedRows | undefined;
+  private scan: Scan | undefined;
   /** Whether a snapshot has replaced the ledger's orders since the file was opened. */
   private isLedgerReplaced = false;
 
@@ -28,12 +46,12 @@ export class OrdersCsvWriter {
   ) {}
 
   get isUpToDate(): boolean {
-    return this.rows?.isAtEndOfLedger === true && !this.isLedgerReplaced;
+    return this.scan !== undefined && this.scan.rowCount >= this.ledger.orderCount && !this.isLedgerReplaced;
   }
 
   /** Whether the file is known to have no row that the ledger lacks. */
   get isVerified(): boolean {
-    return this.rows?.isAtEndOfFile === true;
+    return this.scan?.file.hasUnverifiedBytes === false;
   }
 
   /** Makes the writer verify the file again, because a snapshot can have fewer orders, or other times. */
@@ -44,38 +62,75 @@ export class OrdersCsvWriter {
   /**
    * Resolves when the file has every order of the ledger. A call that rejects can be repeated.
    *
-   * Each pass takes one step. Archiving and rewriting close the file too, so the next pass opens and verifies it again.
-   * Both wait until the whole file is compared, because a row that is still unread may contradict the ledger.
+   * Archiving and rewriting close the file, so a new scan follows them. Other times or columns are repaired only once
+   * the whole file is verified, because a row that is still unread may contradict the ledger.
    */
   async catchUp(): Promise<void> {
     for (;;) {
-      const rows = this.rows ?? (await this.open());
-      if (this.isLedgerReplaced) await this.close();
-      else if (rows.isAtEndOfFile && rows.missingTimes === 'inLedger') await this.archive(lostTimes);
-      else if (rows.isAtEndOfFile && this.needsRewrite(rows)) await this.rewrite(rows.count);
-      else if (rows.isAtEndOfLedger) return;
-      else await this.extendOrArchive(rows);
+      const { scan } = this;
+      if (scan === undefined) await this.open();
+      else if (this.isLedgerReplaced) await this.close();
+      else if (this.isVerified && scan.hasExtraTimes) await this.archive(lostTimes);
+      else if (this.isVerified && this.isOutdated(scan)) await this.rewrite(scan.rowCount);
+      else if (this.isUpToDate) return;
+      else await this.advance(scan);
     }
   }
 
   async close(): Promise<void> {
-    const { rows } = this;
-    this.rows = undefined;
-    await rows?.close();
+    const { scan } = this;
+    this.scan = undefined;
+    await scan?.file.close();
   }
 
-  private async open(): Promise<VerifiedRows> {
+  /** Starts a scan after the latest checkpoint, or else after the header. */
+  private async open(): Promise<void> {
     this.isLedgerReplaced = false;
-    this.rows = await VerifiedRows.open(this.csv, this.ledger);
-    return this.rows;
+    const handle = await this.csv.open();
+    try {
+      const file = await OrdersFile.from(handle);
+      const header = (await file.readHeader()) ?? csvHeader(columnsOf(this.ledger));
+      const checkpoints = await usableCheckpoints(this.csv.path, file, this.ledger, columnsIn(header));
+      const latest = checkpoints.at(-1);
+      file.skip(latest?.bytes ?? 0);
+      if (latest !== undefined || (await file.verifyOrAppend(header))) {
+        const rowCount = latest?.orders ?? 0;
+        this.scan = { file, header, rowCount, checkpoints, hasOtherTimes: false, hasExtraTimes: false };
+      }
+    } finally {
+      if (this.scan === undefined) await handle.close();
+    }
+    if (this.scan === undefined) await this.archive();
   }
 
-  private needsRewrite({ header, missingTimes }: VerifiedRows): boolean {
-    return missingTimes === 'inFile' || header !== csvHeader(columnsOf(this.ledger));
+  /** Verifies or appends the rows of the next orders. */
+  private async advance(scan: Scan): Promise<void> {
+    const { file } = scan;
+    const columns = columnsIn(scan.header);
+    const orders = this.ledger.ordersFrom(scan.rowCount, rowsPerWriteMax);
+    // This is read together with the orders, because a snapshot may arrive during the write.
+    const times = this.ledger.timesCoverage(scan.rowCount + orders.length);
+    if (!(await file.verifyOrAppend(csvRows(orders, columns)))) {
+      const match = await compareAllowingMissingTimes(file, orders, columns);
+      if (match === undefined) return this.archive();
+      file.skip(match.bytes);
+      scan.hasOtherTimes = true;
+      scan.hasExtraTimes ||= match.hasExtraTimes;
+    }
+    scan.rowCount += orders.length;
+    if (!scan.hasOtherTimes) await this.checkpointIfDue(scan, times);
   }
 
-  private async extendOrArchive(rows: VerifiedRows): Promise<void> {
-    if (!(await rows.extend())) await this.archive();
+  private async checkpointIfDue(scan: Scan, times: string): Promise<void> {
+    const { file, rowCount, checkpoints } = scan;
+    if (rowCount < (checkpoints.at(-1)?.orders ?? 0) + ordersPerCheckpoint) return;
+    await file.sync();
+    scan.checkpoints = [...checkpoints, { orders: rowCount, bytes: file.verifiedBytes, times }];
+    await writeCheckpoints(this.csv.path, scan.checkpoints);
+  }
+
+  private isOutdated({ header, hasOtherTimes }: Scan): boolean {
+    return hasOtherTimes || header !== csvHeader(columnsOf(this.ledger));
   }
 
   private async archive(cause?: string): Promise<void> {
