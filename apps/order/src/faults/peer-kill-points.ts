@@ -5,7 +5,6 @@ import { withMethods } from '../replication/with-methods.js';
 type PeerReceiver = Parameters<PeerTransport['open']>[0];
 type Envelope = Parameters<PeerTransport['send']>[0];
 type Message = Envelope['message'];
-type Batch = Parameters<LogStore['append']>[0];
 
 /**
  * Lets a test kill the leader at two steps of replicating a command, which is a log entry that contains orders:
@@ -17,14 +16,10 @@ type Batch = Parameters<LogStore['append']>[0];
  * It wraps the leader's transport and log store. `board.pass` kills the process if the test has armed that step.
  */
 export class PeerKillPoints {
-  /** The log index of the last command that the leader has tried to send. Each command passes each step only once. */
-  private sentIndex = 0;
-  /** For `before-commit`: the log index of the last command that a follower has acknowledged. */
-  private acknowledgedIndex = 0;
-  /** For `before-send`: the log index of the last entry that is durable on this replica. */
+  /** The last command that the leader has tried to send. Each command passes each step only once. */
+  private command: { readonly index: number; stage: 'withheld' | 'sent' | 'done' } = { index: 0, stage: 'done' };
+  /** The log index of the last entry that is durable on this replica. */
   private durableIndex = 0;
-  /** For `before-send`: the log index of the command that was withheld. The process dies once it is durable. */
-  private withheldIndex: number | undefined;
 
   constructor(private readonly board: FaultBoard) {}
 
@@ -37,7 +32,7 @@ export class PeerKillPoints {
       open: (receiver) => real.open(this.wrapReceiver(receiver)),
       send: (envelope) => {
         this.onSend(envelope);
-        if (this.withheldIndex === undefined) real.send(envelope);
+        if (this.command.stage !== 'withheld') real.send(envelope);
       },
     });
   }
@@ -54,48 +49,38 @@ export class PeerKillPoints {
   private wrapStore(real: LogStore): LogStore {
     return withMethods(real, {
       append: async (batch) => {
+        const { truncateFrom = Infinity, entries } = batch;
         // New entries reuse the indexes of truncated ones, so those indexes must no longer count as sent.
-        if (batch.truncateFrom !== undefined) this.sentIndex = Math.min(this.sentIndex, batch.truncateFrom - 1);
+        if (truncateFrom <= this.command.index) this.command = { index: truncateFrom - 1, stage: 'done' };
         await real.append(batch);
-        this.onDurable(batch);
+        this.durableIndex = entries.at(-1)?.index ?? this.durableIndex;
+        this.killIfWithheldIsDurable();
       },
     });
   }
 
   private onSend({ message }: Envelope): void {
     if (message.kind !== 'appendRequest') return;
-    const last = message.entries.findLast(({ kind, term }) => kind === 'command' && term === message.term)?.index;
-    if (last === undefined || last <= this.sentIndex) return;
-    this.sentIndex = last;
-    if (this.board.isNext('before-send')) {
-      this.withheldIndex = last;
-      this.killIfWithheldIsDurable();
-    } else {
-      // The process survives this passage, so the board only counts it.
-      this.board.pass('before-send');
-    }
-  }
-
-  private onDurable({ entries }: Batch): void {
-    const last = entries.at(-1);
-    if (last !== undefined) this.durableIndex = last.index;
-    this.killIfWithheldIsDurable();
+    const index = message.entries.findLast(({ kind, term }) => kind === 'command' && term === message.term)?.index;
+    if (index === undefined || index <= this.command.index) return;
+    const isFatal = this.board.isNext('before-send');
+    this.command = { index, stage: isFatal ? 'withheld' : 'sent' };
+    if (isFatal) this.killIfWithheldIsDurable();
+    else this.board.pass('before-send');
   }
 
   private killIfWithheldIsDurable(): void {
-    if (this.withheldIndex === undefined || this.withheldIndex > this.durableIndex) return;
-    const what = `entry ${this.withheldIndex} is durable here and was not sent to any follower`;
-    this.withheldIndex = undefined;
-    this.board.pass('before-send', what);
+    const { index, stage } = this.command;
+    if (stage !== 'withheld' || index > this.durableIndex) return;
+    this.command.stage = 'sent';
+    this.board.pass('before-send', `entry ${index} is durable here and was not sent to any follower`);
   }
 
+  /** In a group of three, the leader would commit the command as soon as it processed the first acknowledgement. */
   private onResponse(message: Message): void {
-    if (message.kind !== 'appendResponse' || message.matchIndex === undefined) return;
-    const { matchIndex } = message;
-    // Only the first follower to acknowledge the entry triggers the injected crash. In a group of three, the leader
-    // would commit the entry as soon as it processed this response.
-    if (matchIndex < this.sentIndex || this.acknowledgedIndex >= this.sentIndex) return;
-    this.acknowledgedIndex = this.sentIndex;
-    this.board.pass('before-commit', `a follower has entry ${this.sentIndex}, which is not committed here`);
+    const { index, stage } = this.command;
+    if (stage !== 'sent' || message.kind !== 'appendResponse' || (message.matchIndex ?? 0) < index) return;
+    this.command.stage = 'done';
+    this.board.pass('before-commit', `a follower has entry ${index}, which is not committed here`);
   }
 }
