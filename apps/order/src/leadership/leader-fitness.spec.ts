@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { CatalogClient, emptySoldDigest } from '@toystore/contracts';
 import { MemoryTransport } from '@toystore/contracts/testing';
-import type { OrderLimits } from '../config/order-limits.js';
 import { LeaderFitness } from './leader-fitness.js';
 
 describe('LeaderFitness', () => {
@@ -11,7 +10,7 @@ describe('LeaderFitness', () => {
     jest.useFakeTimers();
     const audit = jest.fn<() => Promise<object>>(() => new Promise(() => undefined));
     audit.mockImplementationOnce(async () => (jest.advanceTimersByTime(1200), { kind: 'audit' }));
-    const fitness = new LeaderFitness({ audit } as never, { catalogCalls: { probeTimeoutMs: 1000 } } as OrderLimits);
+    const fitness = new LeaderFitness({ audit } as never);
     await fitness.catalogResponds();
 
     expect(await fitness.catalogResponds()).toBe(true);
@@ -27,8 +26,7 @@ describe('LeaderFitness', () => {
       const json = { epoch: 1, sequence: 1, products: [], soldDebits: 0, soldDigest: emptySoldDigest };
       return { kind: 'answer', status: 200, json };
     }, 'catalog');
-    const limits = { catalogCalls: { probeTimeoutMs: 60_000 } } as OrderLimits;
-    const fitness = new LeaderFitness(new CatalogClient(transport), limits);
+    const fitness = new LeaderFitness(new CatalogClient(transport));
 
     expect(await fitness.catalogResponds()).toBe(true);
     expect(paths).toEqual(['/audit?products=false']);

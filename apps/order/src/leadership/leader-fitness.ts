@@ -1,7 +1,11 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { FitToLead } from '@quorumkit/leader';
 import { CatalogClient } from '@toystore/contracts';
-import { ORDER_LIMITS, type OrderLimits } from '../config/order-limits.js';
+
+/** Long enough to tell a slow catalog from an unreachable one. */
+const probeDeadlineMs = 3_000;
+/** Well below the second after which `LeaderModule` fails a check. */
+const slowResponseMs = 333;
 
 /**
  * Decides whether this replica is fit to lead. A replica that cannot place orders leaves leadership to one that can.
@@ -11,10 +15,7 @@ export class LeaderFitness {
   /** Until this time (`performance.now()`), the catalog is known to be slow but reachable. */
   private slowUntil = -Infinity;
 
-  constructor(
-    private readonly catalog: CatalogClient,
-    @Inject(ORDER_LIMITS) private readonly limits: OrderLimits,
-  ) {}
+  constructor(private readonly catalog: CatalogClient) {}
 
   /**
    * `LeaderModule` fails a check that takes more than a second, but a slow catalog is no reason to give up leadership.
@@ -32,17 +33,12 @@ export class LeaderFitness {
 
   /** Returns whether the catalog responded, and records whether it was slow. */
   private async probeCatalog(): Promise<boolean> {
-    const { probeTimeoutMs } = this.limits.catalogCalls;
-    // An ordinary probe times out after a second by default. This one waits longer, to tell a slow catalog from a lost
-    // one, and counts a response as slow well before it would fail the check.
-    const deadlineMs = 3 * probeTimeoutMs;
-    const slowAfterMs = probeTimeoutMs / 3;
     const sentAt = performance.now();
-    const reply = await this.catalog.audit({ products: false, deadlineMs });
+    const reply = await this.catalog.audit({ products: false, deadlineMs: probeDeadlineMs });
     const hasResponded = reply.kind === 'audit';
-    const isSlow = hasResponded && performance.now() - sentAt > slowAfterMs;
+    const isSlow = hasResponded && performance.now() - sentAt > slowResponseMs;
     // The verdict lasts for as long as the next probe may take, which then replaces it.
-    this.slowUntil = isSlow ? performance.now() + deadlineMs : -Infinity;
+    this.slowUntil = isSlow ? performance.now() + probeDeadlineMs : -Infinity;
     return hasResponded;
   }
 }
