@@ -38,13 +38,12 @@ function publisherOptions(
     mode: invalidationMode,
     auth: authenticator.calling,
     metrics,
-    // Replaces the publisher's own HTTP client, `defaultCaller`, which is unused but must still be closed.
-    openCaller: ({ id, callbackUrl }, defaultCaller) => {
+    openCaller: ({ id, callbackUrl }) => {
       const frontend = peers.open({ id, url: callbackUrl }, { connections, stream });
       return {
         call: ({ method, path, headers, timeoutMs }) =>
           frontend.request({ method, path, headers, deadlineMs: timeoutMs }),
-        close: async () => void (await Promise.all([frontend.close(), defaultCaller.close()])),
+        close: () => frontend.close(),
       };
     },
   };

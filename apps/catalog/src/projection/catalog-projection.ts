@@ -68,14 +68,12 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     return this.health.check({ lagMax: 0 }).every(({ ready, hasQuorum }) => ready && hasQuorum);
   }
 
-  /**
-   * Resolves to the log index of the state in the CSV file, or to 0 if there is no such file. Undefined if the `.index`
-   * file is missing, as in the oldest data folders.
-   */
-  private async readIndex(): Promise<number | undefined> {
-    if (!existsSync(this.path)) return 0;
-    const text = await readFile(`${this.path}.index`, 'utf8').catch(() => '');
-    return /^\d+\n$/.test(text) ? Number(text) : undefined;
+  /** Compares the state in the file with the ledger's. The oldest data folders have no `.index` file. */
+  private async ageOfFile(): Promise<'notNewer' | 'newer' | 'unknown'> {
+    if (!existsSync(this.path)) return 'notNewer';
+    const index = await readFile(`${this.path}.index`, 'utf8').catch(() => '');
+    if (!/^\d+\n$/.test(index)) return 'unknown';
+    return Number(index) > this.machine.ledger.sequence ? 'newer' : 'notNewer';
   }
 
   /** Never rejects. A failed write is retried later. */
@@ -83,12 +81,10 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     if (!this.isStale || !this.machine.ledger.isLoaded) return;
     const { ledger } = this.machine;
     try {
-      const writtenIndex = await this.readIndex();
-      const mayFileBeNewer = writtenIndex === undefined || writtenIndex > ledger.sequence;
-      if (mayFileBeNewer && !this.hasCaughtUp) return;
+      const age = await this.ageOfFile();
+      if (age !== 'notNewer' && !this.hasCaughtUp) return;
       // A file that is newer even than the whole log belongs to another log, such as the one before a restore.
-      // A file of unknown age is taken to belong to this log, and is overwritten.
-      if (mayFileBeNewer && writtenIndex !== undefined) this.logger.warn(await this.csv.archive());
+      if (age === 'newer') this.logger.warn(await this.csv.archive());
       this.isStale = false;
       const index = ledger.sequence;
       const text = await catalogCsv(ledger.list());
