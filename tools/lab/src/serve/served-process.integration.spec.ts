@@ -25,8 +25,23 @@ async function serveScripts(first: string, ...later: string[]): Promise<string> 
 }
 
 describe('a process under nx serve', () => {
-  it('fails the task if its first run exits with an error', async () => {
-    await expect(serveScripts('process.exit(1)')).rejects.toThrow('reviews has failed (exit code 1)');
+  const logged = (failure: string): string =>
+    `console.log(JSON.stringify({ level: 'error', failure: new Error('${failure}').stack })); process.exit(1)`;
+
+  it.each([
+    ['an invalid setting', "console.error('PORT must be a number.'); process.exit(1)"],
+    ['a port that is in use', logged('listen EADDRINUSE: address already in use')],
+  ])('fails the task if its first run exits because of %s', async (_, script) => {
+    await expect(serveScripts(script)).rejects.toThrow('reviews has failed (exit code 1)');
+  });
+
+  it.each([
+    ['a broken injection', logged('Nest cannot resolve dependencies')],
+    ['an error while its modules load', 'missingName'],
+  ])('waits for the next build if its first run exits because of %s', async (_, script) => {
+    const output = await serveScripts(script, "console.log('fixed'); process.exit(2)");
+
+    expect(output).toMatch(/has ended \(exit code 1\)[^]*Restarting[^]*fixed/);
   });
 
   it('waits for the next build after it was killed, and after a later run has failed [needs POSIX signals]', async () => {

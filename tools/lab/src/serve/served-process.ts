@@ -21,15 +21,19 @@ export interface ProcessSpec {
   readonly nodeFlags?: readonly string[];
 }
 
-/** The exit code or the signal of a process that has ended unexpectedly. */
-type Failure = number | NodeJS.Signals | undefined;
+/** How a process has ended unexpectedly. */
+interface Failure {
+  readonly cause: string;
+  /** Whether it exited because of its settings, its port or its data, which no edit of the source can fix. */
+  readonly isEnvironmental: boolean;
+}
 
 interface Run {
   /** Undefined if the process could not be spawned. */
   readonly pid: number | undefined;
   /** Aborted when the process has exited. */
   readonly ended: AbortSignal;
-  readonly failure: Promise<Failure>;
+  readonly failure: Promise<Failure | undefined>;
   stop(): Promise<void>;
 }
 
@@ -37,7 +41,7 @@ interface Run {
  * Runs one process until the task is stopped. It is restarted after a build that changed its code, and after any build
  * if it has exited. `onStart` is called for each run.
  *
- * @throws LabError if the first run exits with an error. A later run fails because of an edit, which the next can fix.
+ * @throws LabError if the first run fails because of its environment. Any other failure waits for the next build.
  */
 export async function serveProcess(
   spec: ProcessSpec,
@@ -68,16 +72,20 @@ export async function serveProcess(
 /** Returns the error that ends the task, or logs that the process waits for the next build. */
 function reportFailure(
   name: string,
-  failure: Failure,
+  failure: Failure | undefined,
   { isFirst, log }: { readonly isFirst: boolean } & Pick<ServeContext, 'log'>,
 ): LabError | undefined {
   if (failure === undefined) return undefined;
-  const cause = typeof failure === 'number' ? `exit code ${failure}` : failure;
-  // A signal does not end the task, because a developer may kill a process to try a failover.
-  if (isFirst && typeof failure === 'number')
+  const { cause, isEnvironmental } = failure;
+  if (isFirst && isEnvironmental)
     return new LabError('start-failed', `${name} has failed (${cause}). Fix the error above, and run nx serve again.`);
   log(readableLine(name, `The process has ended (${cause}). It starts again when you save a source file.`));
   return undefined;
+}
+
+/** A service explains a problem of its environment without a stack trace, unless that problem is a failure to listen. */
+function reportsBug(line: string): boolean {
+  return line.includes('    at ') && !/\blisten E[A-Z]+/.test(line);
 }
 
 function start(spec: ProcessSpec, { log }: ServeContext): Run {
@@ -89,15 +97,20 @@ function start(spec: ProcessSpec, { log }: ServeContext): Run {
     detached: true,
     windowsHide: true,
   });
+  let hasReportedBug = false;
   for (const input of [child.stdout, child.stderr].filter((stream) => stream !== null))
     createInterface({ input }).on('line', (line) => {
+      hasReportedBug ||= reportsBug(line);
       if (!line.includes(`"path":"${publicRoutes.ready}"`)) log(readableLine(spec.name, line));
     });
   const ended = new AbortController();
   let isStopping = false;
   const closed = once(child, 'close').then(([code, signal]: unknown[]) => {
     ended.abort();
-    return isStopping || code === 0 ? undefined : ((signal ?? code) as Failure);
+    if (isStopping || code === 0) return undefined;
+    // A developer may kill a process to try a failover.
+    if (code === null) return { cause: String(signal), isEnvironmental: false };
+    return { cause: `exit code ${String(code)}`, isEnvironmental: !hasReportedBug };
   });
   return {
     pid: child.pid,
