@@ -60,8 +60,8 @@ const others = (id: string): readonly string[] => ids.filter((other) => other !=
 describe('a group of three catalog replicas', () => {
   it('keeps the currency of its first leader, also on a standby whose snapshot has dropped it', async () => {
     const leader = await servingLeader();
-    const standBy = catalogs.get('catalog-2') as CatalogApp;
-    const machine = standBy.app.get(StockStateMachine);
+    const standby = catalogs.get('catalog-2') as CatalogApp;
+    const machine = standby.app.get(StockStateMachine);
     await until('the standby has the toys', () => machine.ledger.isLoaded || undefined);
     const digest = machine.digest();
     machine.restore({ ...machine.ledger.snapshot(), settings: undefined });
@@ -77,25 +77,25 @@ describe('a group of three catalog replicas', () => {
 
   it('serves sales and reads at the leader, while a follower responds with 421 and the leader’s id', async () => {
     const leader = await servingLeader();
-    const standBy = catalogs.get(others(leader.id)[0] ?? '') as CatalogApp;
+    const standby = catalogs.get(others(leader.id)[0] ?? '') as CatalogApp;
 
     const sold = await leader.catalog.debit([sale]);
-    await until('the stand-by knows the leader', () => electionOf(standBy).state().leader);
+    await until('the stand-by knows the leader', () => electionOf(standby).state().leader);
 
     expect(sold.status).toBe(200);
     expect(await leader.catalog.quantityOf('tux')).toBe(7);
     const rejection = { status: 421, body: { type: 'urn:toystore:problem:not-leader', leader: leader.id } };
-    expect(await standBy.get('/products/tux')).toMatchObject(rejection);
-    expect(await standBy.get('/products')).toMatchObject(rejection);
-    expect(await standBy.get('/store')).toMatchObject(rejection);
-    expect(await standBy.get('/audit')).toMatchObject(rejection);
-    expect(await standBy.get('/audit?products=false')).toMatchObject(rejection);
+    expect(await standby.get('/products/tux')).toMatchObject(rejection);
+    expect(await standby.get('/products')).toMatchObject(rejection);
+    expect(await standby.get('/store')).toMatchObject(rejection);
+    expect(await standby.get('/audit')).toMatchObject(rejection);
+    expect(await standby.get('/audit?products=false')).toMatchObject(rejection);
     expect((await leader.catalog.get('/audit?products=false')).body).toMatchObject({ products: [], soldDebits: 1 });
-    expect(await standBy.debit([sale])).toMatchObject(rejection);
-    expect(await standBy.sendToys('name,quantity,price\nowl,1,1\n', 'apply=true')).toMatchObject(rejection);
-    expect(await standBy.subscriber('PUT', '/subscribers/x/heartbeat', {})).toMatchObject(rejection);
-    await until('the stand-by has the sale', () => standBy.app.get(StockStateMachine).ledger.soldDebits || undefined);
-    expect((await standBy.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
+    expect(await standby.debit([sale])).toMatchObject(rejection);
+    expect(await standby.sendToys('name,quantity,price\nowl,1,1\n', 'apply=true')).toMatchObject(rejection);
+    expect(await standby.subscriber('PUT', '/subscribers/x/heartbeat', {})).toMatchObject(rejection);
+    await until('the stand-by has the sale', () => standby.app.get(StockStateMachine).ledger.soldDebits || undefined);
+    expect((await standby.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
   });
 
   it("makes a new leader use higher stock versions than the old leader, and delay sales until the old leader's cache leases expire", async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { orderFaultKinds } from '@toystore/simulate/orders/schedule/generate-order-faults';
 import { firstSeedWithRefusals } from '@toystore/simulate/orders/schedule/generate-refusals';
 import { firstSeedWithSlowness } from '@toystore/simulate/orders/schedule/generate-slowness';
-import { firstSeedWithStandBys } from '@toystore/simulate/orders/schedule/generate-stand-bys';
+import { firstSeedWithStandbys } from '@toystore/simulate/orders/schedule/generate-stand-bys';
 import { protocolPoints } from '@toystore/simulate/orders/store/protocol-points';
 import { storeEvents } from '@toystore/simulate/orders/store/store-events';
 import { runTool } from '@toystore/simulate/testing/run-tool';
@@ -45,7 +45,7 @@ describe('the random fault schedules of the order service simulation', () => {
   });
 
   it('violate no guarantee while leadership moves among three catalog replicas', async () => {
-    const { faults } = await totalsOf(variantSchedules, '--seed', String(firstSeedWithStandBys));
+    const { faults } = await totalsOf(variantSchedules, '--seed', String(firstSeedWithStandbys));
 
     expect(faults['hand the catalog over']).toBeGreaterThan(variantSchedules);
   });

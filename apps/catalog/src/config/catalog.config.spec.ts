@@ -43,7 +43,7 @@ describe('readCatalogConfig', () => {
       expect(readCatalogConfig({ NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) })).toMatchObject({
         port: 9020,
         dataDir: join('data/var/c2'),
-        hasStandBys: true,
+        hasStandbys: true,
       });
     });
 
@@ -58,7 +58,7 @@ describe('readCatalogConfig', () => {
       const two = { NODE_ID: 'c1', MEMBERS: membersOf(1, 2) };
 
       expect(() => readCatalogConfig(two)).toThrow(/MEMBERS=c1, c2.*an odd number.*a majority of 2 is 2/);
-      expect(readCatalogConfig({ ...two, ENGINE: 'etcd://127.0.0.1:2379' }).hasStandBys).toBe(true);
+      expect(readCatalogConfig({ ...two, ENGINE: 'etcd://127.0.0.1:2379' }).hasStandbys).toBe(true);
     });
 
     it('rejects a NODE_ID that is not in MEMBERS', () => {

@@ -76,7 +76,7 @@ export const schema = {
   restockLevel: integer('RESTOCK_LEVEL', { min: 1, max: 1_000_000, default: 100 }),
   /**
    * How long a frontend may serve its cache without contact with the catalog. With several catalogs, the default is
-   * {@link leaseMsWithStandBys}.
+   * {@link leaseMsWithStandbys}.
    *
    * The lease also determines how long a sale waits for an unreachable frontend. After a restart with a lower value,
    * sales wait once for the previous, longer lease.
@@ -110,14 +110,14 @@ export const schema = {
  * leases that the previous leader granted have expired. A single catalog has no failover, so its caches can renew less
  * often.
  */
-const leaseMsWithStandBys = 1_000;
+const leaseMsWithStandbys = 1_000;
 
 export type CatalogConfig = ConfigOf<typeof schema> & {
   readonly clusterSecretPath: string;
   readonly catalogCsvPath: string;
   readonly isStoreNameSet: boolean;
   /** Whether other catalog processes replicate the stock and can take over as leader. */
-  readonly hasStandBys: boolean;
+  readonly hasStandbys: boolean;
 };
 
 const checkout = new URL('../../../../', import.meta.url);
@@ -133,19 +133,19 @@ export const catalogConfig = registerAs('catalog', loadSettings(checkout, readCa
  */
 export function readCatalogConfig(env: Environment, home = ''): CatalogConfig {
   const config = readConfig(schema, env);
-  const hasStandBys = config.members.length > 1;
+  const hasStandbys = config.members.length > 1;
   refuseSettings(membersProblems(config));
   const self = config.members.find(({ id }) => id === config.nodeId);
   const port = self === undefined || env['PORT'] ? config.port : Number(new URL(self.url).port);
-  const folder = hasStandBys ? join('data', 'var', config.nodeId) : config.dataDir;
+  const folder = hasStandbys ? join('data', 'var', config.nodeId) : config.dataDir;
   const dataDir = env['DATA_DIR'] ? config.dataDir : join(home, folder);
   return Object.freeze({
     ...config,
     port,
     dataDir,
     members: self === undefined ? soleMember(config) : config.members,
-    hasStandBys,
-    leaseMs: hasStandBys && !env['LEASE_MS'] ? leaseMsWithStandBys : config.leaseMs,
+    hasStandbys,
+    leaseMs: hasStandbys && !env['LEASE_MS'] ? leaseMsWithStandbys : config.leaseMs,
     toysCsvPath: env['TOYS_CSV'] ? config.toysCsvPath : join(home, config.toysCsvPath),
     clusterSecretPath: config.clusterSecretFile ?? join(dataDir, '..', 'cluster-secret'),
     catalogCsvPath: join(dataDir, 'catalog.csv'),

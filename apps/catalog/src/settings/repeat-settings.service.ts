@@ -16,7 +16,7 @@ export class RepeatSettingsService {
 
   @Interval(repeatIntervalMs)
   async repeat(): Promise<void> {
-    if (!this.leadership.hasStandBys || !this.leadership.isServing) return;
+    if (!this.leadership.hasStandbys || !this.leadership.isServing) return;
     await this.settings.repeat().catch((error: unknown) => {
       this.logger.debug(`Repeating the settings failed, and will be retried: ${String(error)}`);
     });

@@ -37,7 +37,7 @@ export class LeaderGuard implements CanActivate {
   constructor(private readonly leadership: CatalogLeadership) {}
 
   async canActivate(context: ExecutionContext): Promise<boolean> {
-    if (!this.leadership.hasStandBys) return true;
+    if (!this.leadership.hasStandbys) return true;
     // Match the route pattern instead of the URL, because the same URL can be spelled in many ways.
     const pattern = context.switchToHttp().getRequest<FastifyRequest>().routeOptions.url ?? '';
     if (quorumCheckedRoutes.some((route) => pattern === route || pattern.startsWith(`${route}/`))) {

@@ -18,7 +18,7 @@ export class StockLifecycle implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    if (!this.leadership.hasStandBys) return;
+    if (!this.leadership.hasStandbys) return;
     this.beforeShutdown.add('hand leadership over', async () => {
       await this.groups.find('catalog')?.handOver((what, error) => this.logger.warn(`${what}: ${String(error)}`));
     });
@@ -32,7 +32,7 @@ export class StockLifecycle implements OnModuleInit {
   async untilLoaded(): Promise<void> {
     const { opened } = this.opening;
     try {
-      await (this.leadership.hasStandBys ? Promise.race([opened, this.untilReplicated()]) : opened);
+      await (this.leadership.hasStandbys ? Promise.race([opened, this.untilReplicated()]) : opened);
     } catch (error) {
       if (!(error instanceof ToysFileError)) throw error;
       const { path, list } = error;

@@ -42,11 +42,11 @@ const processLocalErrors = [LeaderError, PublisherNotOpenError, PublisherStopped
 export function toRetryableProblem(
   failure: string,
   error: unknown,
-  { hasStandBys }: Pick<CatalogLeadership, 'hasStandBys'>,
+  { hasStandbys }: Pick<CatalogLeadership, 'hasStandbys'>,
 ): unknown {
   if (!(error instanceof Error)) return error;
   const isProcessLocal = processLocalErrors.some((kind) => error instanceof kind);
-  if (isProcessLocal && hasStandBys) return notLeader(error);
+  if (isProcessLocal && hasStandbys) return notLeader(error);
   if (!isProcessLocal && !(error instanceof PublisherOverloadedError)) return error;
   return new ProblemError('unavailable', `${failure}: ${error.message}`, { retryAfterMs: 1_000, cause: error });
 }

@@ -24,7 +24,7 @@ export class StockHealth implements OnModuleInit {
     // A catalog that cannot write sells nothing, but it still serves reads.
     if (this.epoch.isOpen) return blocker === undefined ? { ready: true } : { ready: true, lacks: blocker };
     // A stand-by that is up to date is as ready as the leader.
-    if (this.leadership.hasStandBys && group?.ready === true && this.machine.ledger.isLoaded) return { ready: true };
+    if (this.leadership.hasStandbys && group?.ready === true && this.machine.ledger.isLoaded) return { ready: true };
     return { ready: false, reason: blocker ?? 'the log is not applied yet' };
   }
 }

@@ -5,7 +5,7 @@ import {
   CatalogLeadership,
   CatalogOpening,
   givenSettingsToken,
-  hasStandBysToken,
+  hasStandbysToken,
   initialStockToken,
   LoggedLeases,
   PriceGate,
@@ -40,9 +40,9 @@ import { StockHealth } from './stock.health.js';
     ToyListParser,
     { provide: APP_GUARD, useClass: LeaderGuard },
     {
-      provide: hasStandBysToken,
+      provide: hasStandbysToken,
       inject: [catalogConfig.KEY],
-      useFactory: (config: CatalogConfig) => config.hasStandBys,
+      useFactory: (config: CatalogConfig) => config.hasStandbys,
     },
     {
       provide: initialStockToken,

@@ -61,7 +61,7 @@ export class CatalogApp {
     });
     const module = await builder
       .overrideProvider(catalogConfig.KEY)
-      .useValue({ ...config, hasStandBys: member !== undefined })
+      .useValue({ ...config, hasStandbys: member !== undefined })
       .overrideModule(ReplicationModule)
       .useModule(replicationInMemory(options))
       .compile();

@@ -2,7 +2,7 @@ export { type CorrectionOutcome, CorrectToys } from './corrections/correct-toys.
 export { TakeDebits, type TakenDebits } from './debits/take-debits.js';
 export { ImportToys } from './import/import-toys.js';
 export { CatalogEpoch } from './opening/catalog-epoch.js';
-export { CatalogLeadership, hasStandBysToken } from './opening/catalog-leadership.js';
+export { CatalogLeadership, hasStandbysToken } from './opening/catalog-leadership.js';
 export { CatalogOpening } from './opening/catalog-opening.js';
 export { type InitialStock, InitialStockError, initialStockToken } from './opening/initial-stock.js';
 export { LoggedLeases } from './opening/logged-leases.js';

@@ -162,8 +162,8 @@ function counterpartsOf(store: LocalStore, { victim, from }: Partition, names: r
   const kinds = { orders: 'order', catalog: 'catalog', frontends: 'frontend' } as const;
   // A leading catalog that is partitioned from the order replicas is also partitioned from the standby catalogs. Caches
   // can still request leases from it.
-  const standBys = victim === 'catalog' && from === 'orders' ? namesOfKind(store, 'catalog') : [];
-  return [...namesOfKind(store, kinds[from]), ...standBys].filter((name) => !names.includes(name));
+  const standbys = victim === 'catalog' && from === 'orders' ? namesOfKind(store, 'catalog') : [];
+  return [...namesOfKind(store, kinds[from]), ...standbys].filter((name) => !names.includes(name));
 }
 
 function choose(names: readonly string[], which: number): string {

@@ -3,7 +3,7 @@ import { parseLabCommand } from '../control/lab-command.js';
 import { parseFaultCommand } from '../faults/process-faults.js';
 import { faultShortcuts } from './fault-shortcuts.js';
 
-const traits = { dataDir: '/tmp/store', hasFaults: true, isOnServer: false, hasStandByCatalogs: false };
+const traits = { dataDir: '/tmp/store', hasFaults: true, isOnServer: false, hasStandbyCatalogs: false };
 
 describe('the keyboard shortcuts that inject faults from the demo page', () => {
   it("are valid CLI commands, each with a unique key and the store's --data-dir", () => {
@@ -36,8 +36,8 @@ describe('the keyboard shortcuts that inject faults from the demo page', () => {
   });
 
   it('warn that killing the catalog stops sales only if there is no standby catalog', () => {
-    const ofCatalog = (hasStandByCatalogs: boolean) =>
-      faultShortcuts({ ...traits, hasStandByCatalogs }).find(({ key }) => key === 'c')?.what;
+    const ofCatalog = (hasStandbyCatalogs: boolean) =>
+      faultShortcuts({ ...traits, hasStandbyCatalogs }).find(({ key }) => key === 'c')?.what;
 
     expect(ofCatalog(false)).toMatch(/^Sales stop/);
     expect(ofCatalog(true)).toMatch(/^Another catalog takes over/);

@@ -80,13 +80,13 @@ export function faultShortcuts({
   dataDir,
   hasFaults,
   isOnServer,
-  hasStandByCatalogs,
+  hasStandbyCatalogs,
   canPause = true,
 }: StoreTraits): readonly Breakage[] {
   const all = [
     killingLeader,
     canPause ? pausingLeader : unavailablePause,
-    hasStandByCatalogs ? killingLeadingCatalog : killingCatalog,
+    hasStandbyCatalogs ? killingLeadingCatalog : killingCatalog,
     killingFrontend,
     ...(hasFaults && !isOnServer ? [isolating] : []),
     ...(hasFaults ? [killBeforeResponse] : []),

@@ -7,5 +7,5 @@ export interface StoreTraits {
   /** Whether PostgreSQL or etcd stores the log, in which case the order replicas do not depend on each other. */
   readonly isOnServer: boolean;
   /** Whether another catalog takes over from one that dies. */
-  readonly hasStandByCatalogs: boolean;
+  readonly hasStandbyCatalogs: boolean;
 }

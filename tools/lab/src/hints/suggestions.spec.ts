@@ -7,7 +7,7 @@ const store = {
   dataDir: '/tmp/store',
   hasFaults: true,
   isOnServer: false,
-  hasStandByCatalogs: false,
+  hasStandbyCatalogs: false,
 } as const;
 
 describe('the suggested commands for a running store', () => {
@@ -15,7 +15,7 @@ describe('the suggested commands for a running store', () => {
     ['one catalog', {}, 'kill --data-dir /tmp/store catalog', 'sales stop, and the cache stops serving'],
     [
       'several catalogs',
-      { hasStandByCatalogs: true },
+      { hasStandbyCatalogs: true },
       'kill --data-dir /tmp/store catalog-leader',
       'another catalog takes over',
     ],

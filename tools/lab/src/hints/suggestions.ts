@@ -15,7 +15,7 @@ export interface Suggestion {
 export function suggestionsFor(
   store: StoreTraits & { readonly urls: readonly [string, ...string[]] },
 ): readonly Suggestion[] {
-  const { urls, dataDir, hasFaults, isOnServer, hasStandByCatalogs } = store;
+  const { urls, dataDir, hasFaults, isOnServer, hasStandbyCatalogs } = store;
   const where = urls.join(',') === 'http://127.0.0.1:8080' ? '' : ` --url ${shellWord(urls.join(','))}`;
   const faults: readonly (readonly [string, string])[] = [
     [`npm run lab -- cut ${isOnServer ? 'catalog frontend' : 'order-3 order-2'}`, 'create a network partition'],
@@ -27,7 +27,7 @@ export function suggestionsFor(
     [`npm run client -- --clients 5 --requests 20 --prob 0.2${where}`, 'run five shoppers that check their orders'],
     ['npm run lab -- status', 'show the state of each process'],
     ['npm run lab -- kill leader', 'another replica takes over the orders'],
-    hasStandByCatalogs
+    hasStandbyCatalogs
       ? ['npm run lab -- kill catalog-leader', 'another catalog takes over']
       : ['npm run lab -- kill catalog', 'sales stop, and the cache stops serving'],
     ['npm run lab -- start', 'restart dead processes, which then catch up'],

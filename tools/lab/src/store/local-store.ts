@@ -96,7 +96,7 @@ export class LocalStore extends RunningStore {
   }
 
   /** Whether there are several catalogs, of which another one takes over when the leader dies. */
-  get hasStandByCatalogs(): boolean {
+  get hasStandbyCatalogs(): boolean {
     return this.catalogs.length > 1;
   }
 

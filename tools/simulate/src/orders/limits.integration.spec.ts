@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import { firstSeedWithStandBys } from './schedule/generate-stand-bys.js';
+import { firstSeedWithStandbys } from './schedule/generate-stand-bys.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { simulation } from './simulation.js';
 
 it.each([
   ['one catalog', 1],
-  ['standby catalogs', firstSeedWithStandBys],
+  ['standby catalogs', firstSeedWithStandbys],
 ])(
   'no order costs more than it accepts, and each key has one outcome, under faults and price changes, with %s',
   async (_, firstSeed) => {

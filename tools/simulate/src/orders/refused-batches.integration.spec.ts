@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import { firstSeedWithStandBys } from './schedule/generate-stand-bys.js';
+import { firstSeedWithStandbys } from './schedule/generate-stand-bys.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { simulation } from './simulation.js';
 
 it.each([
   ['one catalog', 1],
-  ['standby catalogs', firstSeedWithStandBys],
+  ['standby catalogs', firstSeedWithStandbys],
 ])(
   'sales continue, and each order is sold at most once, while %s refuse batches among the other faults',
   async (_, firstSeed) => {

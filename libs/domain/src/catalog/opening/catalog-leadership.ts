@@ -4,7 +4,7 @@ import { hasLeaderRole } from '../../leader-role/has-leader-role.js';
 import { CatalogEpoch } from './catalog-epoch.js';
 
 /** Injection token of a boolean that is `true` if other processes replicate the stock and can take over as leader. */
-export const hasStandBysToken = Symbol('the catalog has stand-bys');
+export const hasStandbysToken = Symbol('the catalog has stand-bys');
 
 /**
  * Decides whether this process may act as the catalog. A catalog without standbys always may. In a group, only the
@@ -25,7 +25,7 @@ export class CatalogLeadership {
   constructor(
     private readonly epoch: CatalogEpoch,
     @InjectElection('catalog') private readonly election: Election,
-    @Inject(hasStandBysToken) readonly hasStandBys: boolean,
+    @Inject(hasStandbysToken) readonly hasStandbys: boolean,
   ) {}
 
   /**
@@ -33,7 +33,7 @@ export class CatalogLeadership {
    * because the log itself rejects a deposed leader.
    */
   get isServing(): boolean {
-    return this.epoch.isOpen && (!this.hasStandBys || hasLeaderRole(this.election));
+    return this.epoch.isOpen && (!this.hasStandbys || hasLeaderRole(this.election));
   }
 
   /**
@@ -42,7 +42,7 @@ export class CatalogLeadership {
    * @throws `NotLeaderError`, or any other error of `Election.verifyLeader`.
    */
   async confirm(): Promise<void> {
-    if (!this.hasStandBys) return;
+    if (!this.hasStandbys) return;
     if (this.epoch.isOpen && (await this.election.verifyLeader()).term === this.epoch.current) return;
     throw this.notLeader();
   }
@@ -53,7 +53,7 @@ export class CatalogLeadership {
    */
   @OnDeposed('catalog')
   leave(): void {
-    if (this.hasStandBys) this.epoch.end();
+    if (this.hasStandbys) this.epoch.end();
   }
 
   notLeader(): NotLeaderError {

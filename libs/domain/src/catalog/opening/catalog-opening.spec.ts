@@ -12,7 +12,7 @@ import { StoredSettings } from './stored-settings.js';
  * A catalog whose leadership the test controls, on a log that applies entries immediately. `openings` records each call
  * of `CachePublisher.openRecorded`, with which the catalog starts to grant cache leases.
  */
-function catalog({ hasStandBys }: { hasStandBys: boolean }) {
+function catalog({ hasStandbys }: { hasStandbys: boolean }) {
   const { machine, log } = new ImmediateCatalog();
   const openings: { epoch: number; unrecordedMs: number | undefined }[] = [];
   const publisher = {
@@ -26,7 +26,7 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
   const stock = { read: async () => [{ name: 'tux', quantity: 1, priceCents: 100 }] };
   const settings = new StoredSettings(machine, log, { set: {}, recorded: {} });
   const opening = new CatalogOpening(machine, log, publisher, new LoggedLeases(machine, log), epoch, stock, settings);
-  const leadership = new CatalogLeadership(epoch, {} as Election, hasStandBys);
+  const leadership = new CatalogLeadership(epoch, {} as Election, hasStandbys);
   return { epoch, leadership, opening, openings, publisher };
 }
 
@@ -34,7 +34,7 @@ const inTerm = (term: number) => [{ group: 'catalog', term }, new AbortControlle
 
 describe('the epoch (cache generation number) of a catalog replica that becomes the leader again', () => {
   it('changes if another catalog replica may have been the leader in the meantime', async () => {
-    const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
+    const { epoch, leadership, opening, openings } = catalog({ hasStandbys: true });
     await opening.open(...inTerm(2));
 
     leadership.leave();
@@ -50,7 +50,7 @@ describe('the epoch (cache generation number) of a catalog replica that becomes 
   });
 
   it('is unchanged when a leadership transfer fails and the term continues', async () => {
-    const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
+    const { epoch, leadership, opening, openings } = catalog({ hasStandbys: true });
     await opening.open(...inTerm(2));
 
     leadership.leave();
@@ -61,7 +61,7 @@ describe('the epoch (cache generation number) of a catalog replica that becomes 
   });
 
   it('is unchanged when the catalog has no standby replicas, so that the caches keep their entries', async () => {
-    const { epoch, leadership, opening, openings } = catalog({ hasStandBys: false });
+    const { epoch, leadership, opening, openings } = catalog({ hasStandbys: false });
     await opening.open(...inTerm(2));
 
     leadership.leave();
@@ -74,7 +74,7 @@ describe('the epoch (cache generation number) of a catalog replica that becomes 
 
 describe('a catalog replica that steps down before it has opened', () => {
   it('grants no leases in the old term when it has finally read the initial stock', async () => {
-    const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
+    const { epoch, leadership, opening, openings } = catalog({ hasStandbys: true });
     const term = new AbortController();
     const late = opening.open({ group: 'catalog', term: 2 }, term.signal);
 
@@ -88,7 +88,7 @@ describe('a catalog replica that steps down before it has opened', () => {
   });
 
   it('does not keep the old term as its epoch when it has finally recorded the lease duration', async () => {
-    const { epoch, leadership, opening, publisher } = catalog({ hasStandBys: true });
+    const { epoch, leadership, opening, publisher } = catalog({ hasStandbys: true });
     const term = new AbortController();
     jest.spyOn(publisher, 'openRecorded').mockImplementationOnce(async () => {
       term.abort();

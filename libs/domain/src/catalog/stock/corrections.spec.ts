@@ -131,13 +131,13 @@ describe('a StockLedger snapshot', () => {
     const catalog = new Catalog();
     catalog.correct({ action: 'set', name: 'tux', quantity: 12 });
     catalog.correct({ action: 'remove', name: 'fox' });
-    const standBy = new Catalog();
-    standBy.correct({ action: 'remove', name: 'tux' });
+    const standby = new Catalog();
+    standby.correct({ action: 'remove', name: 'tux' });
 
-    standBy.ledger.restore(JSON.parse(stored));
+    standby.ledger.restore(JSON.parse(stored));
 
     expect(JSON.stringify(catalog.ledger.snapshot())).toBe(stored);
-    expect(JSON.stringify(standBy.ledger.snapshot())).toBe(stored);
+    expect(JSON.stringify(standby.ledger.snapshot())).toBe(stored);
   });
 });
 

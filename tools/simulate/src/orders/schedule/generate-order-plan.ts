@@ -6,7 +6,7 @@ import { Prng } from '../../world/prng.js';
 import { generateKinds, generateOrderFaults } from './generate-order-faults.js';
 import { generateRefusals, firstSeedWithRefusals } from './generate-refusals.js';
 import { firstSeedWithSlowness, withSlowness } from './generate-slowness.js';
-import { generateStandBys, generateTransfers, firstSeedWithStandBys } from './generate-stand-bys.js';
+import { generateStandbys, generateTransfers, firstSeedWithStandbys } from './generate-stand-bys.js';
 import { type KeyPlan, keysOfADay, type OrderPlan, type ReleasePlan } from './order-plan.js';
 
 /** How long a higher-priority follower must be stable before it may take over, in the runs that allow this. */
@@ -24,8 +24,8 @@ export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderP
   const [group, keys] = [generateGroup(source.fork()), generateKeys(source.fork())];
   const ofRefusals = source.fork();
   const releases = generateReleases(source.fork());
-  const ofStandBys = source.fork();
-  const hasStandBys = seed >= firstSeedWithStandBys;
+  const ofStandbys = source.fork();
+  const hasStandbys = seed >= firstSeedWithStandbys;
   const spares = group.sparePriority === undefined ? [] : [spareName];
   const faultsMs = ofMix.integer(600, 2_500);
   const plan: OrderPlan = {
@@ -35,7 +35,7 @@ export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderP
     group,
     keys,
     ...(releases && { releases }),
-    ...(hasStandBys && { standBys: generateStandBys(ofStandBys) }),
+    ...(hasStandbys && { standBys: generateStandbys(ofStandbys) }),
     shoppers: withNotes(generateShoppers(ofShoppers), source.fork()),
     faultsMs,
     faults: [
@@ -45,8 +45,8 @@ export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderP
         faultsMs,
         spares,
       }),
-      ...(seed >= firstSeedWithRefusals && !hasStandBys ? generateRefusals(ofRefusals, faultsMs) : []),
-      ...(hasStandBys ? generateTransfers(ofStandBys, faultsMs) : []),
+      ...(seed >= firstSeedWithRefusals && !hasStandbys ? generateRefusals(ofRefusals, faultsMs) : []),
+      ...(hasStandbys ? generateTransfers(ofStandbys, faultsMs) : []),
     ].sort((left, right) => left.atMs - right.atMs),
   };
   return seed >= firstSeedWithSlowness ? withSlowness(plan, source.fork()) : plan;

@@ -21,7 +21,7 @@ export function withSlowness(plan: OrderPlan, random: Prng): OrderPlan {
     ? { kind: 'slow reads', readMs: random.pick([500, 2_000]) }
     : generateSlowLinks(random, random.pick([200, 300, 400, roundTripMsMax, random.integer(100, roundTripMsMax)]));
   // The longer lease survives slower links, so sales keep waiting for invalidations.
-  const lengthMs = plan.seed % 4 === 0 ? realTiming.leaseMsChoices[0] : realTiming.leaseMsWithStandBys;
+  const lengthMs = plan.seed % 4 === 0 ? realTiming.leaseMsChoices[0] : realTiming.leaseMsWithStandbys;
   const leaseMs = Object.fromEntries(catalogNames.map((name) => [name, lengthMs]));
   const orders = (): OrderPlan['shoppers']['wishes'][number] =>
     Array.from({ length: 7 }, () => ({ name: random.pick(['tux', 'fox']), quantity: 1 }));

@@ -2,17 +2,17 @@ import { catalogNames } from '../store/process-names.js';
 import { timing } from '../store/timing.js';
 import type { Prng } from '../../world/prng.js';
 import type { OrderFault, TimedOrderFault } from './order-fault.js';
-import type { StandByPlan } from './order-plan.js';
+import type { StandbyPlan } from './order-plan.js';
 
 /**
  * Simulation runs from this seed on have three catalog processes, and faults that move leadership among them. Lower
  * seeds have one catalog, so that they keep producing the same runs.
  */
-export const firstSeedWithStandBys = 2_000_000;
+export const firstSeedWithStandbys = 2_000_000;
 
 const serving = 'serving catalog';
 
-export function generateStandBys(random: Prng): StandByPlan {
+export function generateStandbys(random: Prng): StandbyPlan {
   return { leaseMs: Object.fromEntries(catalogNames.map((name) => [name, random.pick(timing.leaseMsChoices)])) };
 }
 

@@ -15,7 +15,7 @@ export interface OrderPlan {
   /** If undefined, all processes run the current release. */
   readonly releases?: ReleasePlan | undefined;
   /** The stand-by replicas of the catalog service. If undefined, the catalog runs as a single process. */
-  readonly standBys?: StandByPlan | undefined;
+  readonly standBys?: StandbyPlan | undefined;
   /** The interval at which the leading catalog changes all prices, in ms. Undefined: prices never change. */
   readonly repriceEveryMs?: number | undefined;
   /** The interval at which the leading catalog raises or lowers a price, in ms, without waiting for the last change. */
@@ -46,7 +46,7 @@ export interface ReleasePlan {
 }
 
 /** The settings for a run with three replicas of the catalog service: one leader and two stand-bys. */
-export interface StandByPlan {
+export interface StandbyPlan {
   /** The lease setting of each catalog by name, in ms. The values differ during a rolling configuration change. */
   readonly leaseMs: Readonly<Record<string, number>>;
 }

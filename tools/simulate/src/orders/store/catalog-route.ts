@@ -32,7 +32,7 @@ export class CatalogRoute {
     private readonly from: VirtualProcess,
     times: Pick<FoundGroup, 'heartbeatIntervalMs' | 'attemptTimeoutMs'>,
   ) {
-    if (!store.hasStandBys) return;
+    if (!store.hasStandbys) return;
     const directory = groupDirectory(store, from, {
       group: 'catalog',
       members: store.catalogMembers,

@@ -153,7 +153,7 @@ export class Catalog extends GroupMember<Run> {
           hosted,
           machine,
           epoch,
-          leadership: new CatalogLeadership(epoch, hosted.election, store.hasStandBys),
+          leadership: new CatalogLeadership(epoch, hosted.election, store.hasStandbys),
           opening: new CatalogOpening(
             machine,
             log,
@@ -243,7 +243,7 @@ export class Catalog extends GroupMember<Run> {
 
   /** The response of a catalog that is not serving. If there are other catalogs, it directs the caller to them. */
   private get notOpen(): Unavailable | Misdirected {
-    return this.store.hasStandBys ? misdirected : starting;
+    return this.store.hasStandbys ? misdirected : starting;
   }
 
   private async orLater<T>(work: () => Promise<T>): Promise<T | Unavailable | Misdirected> {
@@ -269,7 +269,7 @@ export class Catalog extends GroupMember<Run> {
 
   /** Handles `GET /products/:name`. */
   product(name: string): StockResponse | Promise<StockResponse | Misdirected> {
-    if (!this.store.hasStandBys) return this.read(name);
+    if (!this.store.hasStandbys) return this.read(name);
     return this.isConfirmed().then((isLeader) => (isLeader ? this.read(name) : misdirected));
   }
 
@@ -295,7 +295,7 @@ export class Catalog extends GroupMember<Run> {
   subscribers(call: HttpCall): HttpResponse | Promise<HttpResponse> {
     const nothing = { headers: {}, body: Buffer.from('{}') };
     const response = (): HttpResponse => this.run?.subscribers(call) ?? { status: 503, ...nothing };
-    if (!this.store.hasStandBys) return response();
+    if (!this.store.hasStandbys) return response();
     return this.isConfirmed().then((isLeader) => (isLeader ? response() : { status: 421, ...nothing }));
   }
 

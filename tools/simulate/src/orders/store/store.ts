@@ -73,7 +73,7 @@ export class Store {
     this.truth = new Truth(this.world);
     this.keyWatch = new KeyWatch(this);
     this.catalogPeers = new PeerLinks(this.network);
-    this.catalogs = (this.hasStandBys ? catalogNames : [catalogNames[0]]).map((name) => new Catalog(this, name));
+    this.catalogs = (this.hasStandbys ? catalogNames : [catalogNames[0]]).map((name) => new Catalog(this, name));
     const spares = options.group.sparePriority === undefined ? [] : [spareName];
     this.replicas = [...replicaNames, ...spares].map((name) => new OrderReplica(this, name));
     this.frontends = frontendNames.map((name) => new Frontend(this, name));
@@ -88,7 +88,7 @@ export class Store {
     return this.options.isOnlySlow === true ? realTiming : timing;
   }
 
-  get hasStandBys(): boolean {
+  get hasStandbys(): boolean {
     return this.options.standBys !== undefined;
   }
 
@@ -190,7 +190,7 @@ export class Store {
     this.service(name).lose();
     process.kill();
     this.peers.announceGone(process);
-    if (this.hasStandBys) this.catalogPeers.announceGone(process);
+    if (this.hasStandbys) this.catalogPeers.announceGone(process);
   }
 }
 

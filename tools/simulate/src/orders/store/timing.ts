@@ -31,7 +31,7 @@ export const timing = {
 export const realTiming = {
   ...timing,
   leaseMsChoices: [2_000, 2_000],
-  leaseMsWithStandBys: 1_000,
+  leaseMsWithStandbys: 1_000,
   leaseHeartbeatMs: 500,
   deliveryTimeoutMs: 400,
   debitTimeoutMs: 5_000,
