@@ -15,7 +15,7 @@ import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
 /**
- * The routes through which the order leader debits the stock, over HTTP or a persistent stream. It first opens a sales
+ * The routes through which the order leader deducts stock, over HTTP or a persistent stream. It first opens a sales
  * session for its Raft term, which fences off earlier leaders. The field `till` is the id of that session.
  */
 @Controller()

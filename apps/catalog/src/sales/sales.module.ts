@@ -5,7 +5,7 @@ import { DebitsController } from './debits.controller.js';
 import { SalesController } from './sales.controller.js';
 import { SalesService } from './sales.service.js';
 
-/** Debits the stock for the orders that the leader of the order replicas sends. */
+/** Deducts the stock for the orders that the leader of the order replicas sends. */
 @Module({
   imports: [StockModule],
   controllers: [SalesController, DebitsController],

@@ -15,7 +15,7 @@ import { CatalogMetrics } from '../stock/catalog-metrics.js';
 import { requireEpoch, toRetryableProblem } from '../stock/stock-problems.js';
 
 /**
- * Debits the stock for the order leader. Every method is safe to retry, and reports a rejection by throwing a
+ * Deducts the stock for the order leader. Every method is safe to retry, and reports a rejection by throwing a
  * `ProblemError`.
  */
 @Injectable()

@@ -4,7 +4,7 @@ import type { PortDecorators } from '@quorumkit/leader';
 import { type InjectedFaults, injectedFaults } from '@toystore/cluster';
 import { killPoints } from '@toystore/contracts';
 import { FaultBoard, FaultsController, JsonLogger } from '@toystore/service';
-import { withDebitKillPoints } from './debit-kill-points.js';
+import { withSaleKillPoints } from './sale-kill-points.js';
 import { CATALOG_FAULTS, PORT_FAULTS, type TransportDecorator } from './fault-tokens.js';
 import { PeerKillPoints } from './peer-kill-points.js';
 import { ReplyKillPoints } from './reply-kill-points.js';
@@ -32,7 +32,7 @@ const FAULTS = Symbol('FAULTS');
       useFactory:
         (board: FaultBoard): TransportDecorator =>
         (real) =>
-          withDebitKillPoints(real, board),
+          withSaleKillPoints(real, board),
     },
     { provide: APP_INTERCEPTOR, useClass: ReplyKillPoints },
   ],

@@ -4,7 +4,7 @@ import { FaultDisk } from '@quorumkit/leader/internal';
 import { type KillPoint, killPoints } from '@toystore/contracts';
 import { MemoryTransport } from '@toystore/contracts/testing';
 import { FaultBoard } from '@toystore/service';
-import { withDebitKillPoints } from './debit-kill-points.js';
+import { withSaleKillPoints } from './sale-kill-points.js';
 import { PeerKillPoints } from './peer-kill-points.js';
 
 type Envelope = Parameters<PeerTransport['send']>[0];
@@ -124,7 +124,7 @@ describe('kill points (fault injection that kills an order replica at a named st
     async (at, calls) => {
       const catalog = new MemoryTransport(() => ({ kind: 'answer', status: 200, json: {} }));
       const seen: number[] = [];
-      const wrapped = withDebitKillPoints(catalog, board);
+      const wrapped = withSaleKillPoints(catalog, board);
       arm(at);
       onDeath = () => seen.push(catalog.calls.length);
 

@@ -138,7 +138,7 @@ export type CatalogAuditResult = { readonly kind: 'audit'; readonly audit: Catal
  * and results call that session a `till`. `debit` only completes orders that release 0.1.0 left open in its log.
  *
  * Every method rejects with a `TransportError` if it receives no usable response. The error's `definite` property is
- * true if the call, such as a debit, was certainly not executed. Debits are always safe to retry.
+ * true if the call, such as a sale, was certainly not executed. Sales and debits are always safe to retry.
  */
 export class CatalogClient {
   private readonly sender: CallSender;

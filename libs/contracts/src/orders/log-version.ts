@@ -4,7 +4,7 @@ import { IntegerProperty } from '../validation/property.js';
 import { optionalFields } from './order-content.js';
 
 /**
- * The log format version of `sales` entries. From this version on, the catalog debits an order's stock before the order
+ * The log format version of `sales` entries. From this version on, the catalog sells an order's stock before the order
  * is written to the order log.
  */
 export const logVersionMin = 2;

@@ -7,7 +7,7 @@ import { withMethods } from '../replication/with-methods.js';
  * Lets a test kill the process before (`after-intent-commit`) or after (`after-debit-answer`) each sale request to the
  * catalog. Despite the first name, no intent is committed before a sale.
  */
-export function withDebitKillPoints(real: HttpTransport, board: FaultBoard): HttpTransport {
+export function withSaleKillPoints(real: HttpTransport, board: FaultBoard): HttpTransport {
   return withMethods(real, {
     request: async (call) => {
       if (!isSale(call)) return real.request(call);
