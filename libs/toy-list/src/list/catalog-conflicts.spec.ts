@@ -117,19 +117,25 @@ describe('a status that excludes a row', () => {
 });
 
 describe('a column Cost that is implied as the price', () => {
-  it.each(['Item,Qty,Cost / Kite,20,4.50', 'Name,Cost,Quantity / Kite,4.50,20'])('changes no price in %s', (rows) => {
+  const notes = ['Item,Qty,Cost / Kite,20,4.50', 'Name,Cost,Quantity / Kite,4.50,20'];
+  const originals = ['Name,Quantity,Cost / Kite,20,4.50', 'NAME;quantity; Cost; / Kite;20;4,50;'];
+
+  it.each([...notes, ...originals])('changes a price only after confirmation in %s', (rows) => {
     expect(read(rows, ['Kite'])).toMatch(/12.00 to 4.50.*--column price=Cost[^]*toys set NAME --add N/);
     expect(read(rows, ['Kite'], '--column price=Cost')).toBe('Kite 20 450');
-    expect(read(rows, ['Bear'])).toBe('Kite 20 450');
-    expect(read(rows.replace('4.50', '12'), ['Kite'])).toBe('Kite 20 1200');
+    expect(read(rows.replace(/4[.,]50/, '12'), ['Kite'])).toBe('Kite 20 1200');
   });
 
-  it.each(['Name,Quantity,Cost / Kite,20,4.50', 'NAME;quantity; Cost; / Kite;20;4,50;'])(
-    'changes prices in %s',
-    (rows) => {
-      expect(read(rows, ['Kite'])).toBe('Kite 20 450');
-    },
-  );
+  it.each(notes)('prices a new toy only after confirmation in %s', (rows) => {
+    for (const existing of [[], ['Bear']]) {
+      expect(read(rows, existing)).toMatch(/"Kite" to 4.50.*--column price=Cost/);
+      expect(read(rows, existing, '--column price=Cost')).toBe('Kite 20 450');
+    }
+  });
+
+  it.each(originals)('prices a new toy in the original format %s', (rows) => {
+    expect([read(rows, []), read(rows, ['Bear'])]).toEqual(['Kite 20 450', 'Kite 20 450']);
+  });
 });
 
 describe('an option that the title repeats', () => {

@@ -80,19 +80,26 @@ export function withdrawnToys(
   });
 }
 
-/** A supplier's delivery note has the same columns as a short toy list, but its `Cost` is what the shop has paid. */
+/**
+ * A supplier's delivery note has the same columns as a short toy list, but its `Cost` is what the shop has paid. Only
+ * the store's original format, `Name,Quantity,Cost`, prices a new toy without confirmation.
+ */
 export function pricesSetToCost(toys: readonly Toy[], { columns, existing }: NamingContext): readonly ToyProblem[] {
   const { header, assigned } = columns;
   const [cost] = costAsPrice(header);
-  const isToyList = header.words.filter((word) => word !== '').join() === 'name,quantity,cost';
-  if (cost === undefined || assigned.has('price') || isToyList) return [];
-  const toy = toys.find(({ name, priceCents }) => (existing.get(name) ?? priceCents) !== priceCents);
+  if (cost === undefined || assigned.has('price')) return [];
+  const isOriginalFormat = header.words.filter((word) => word !== '').join() === 'name,quantity,cost';
+  const toy = toys.find(({ name, priceCents }) =>
+    existing.has(name) ? existing.get(name) !== priceCents : !isOriginalFormat,
+  );
   if (toy === undefined) return [];
-  const [from, to] = [existing.get(toy.name) ?? 0, toy.priceCents].map((cents) => toDecimal(cents).toFixed(2));
+  const [from, to] = [existing.get(toy.name), toy.priceCents].map((cents) =>
+    cents === undefined ? undefined : toDecimal(cents).toFixed(2),
+  );
   const option = header.option('column', cost, { role: 'price' }).replace(/"(price=\w+)"/, '$1');
   return [
     {
-      where: `the column ${header.quoted(cost)} would change selling prices, such as that of ${quoted(toy.name)} from ${from} to ${to}`,
+      where: `the column ${header.quoted(cost)} would set selling prices, such as that of ${quoted(toy.name)}${from === undefined ? '' : ` from ${from}`} to ${to}`,
       wanted: `confirmed with ${option} if customers pay it`,
       advice:
         'An import never changes existing stock. If this is a delivery note, book each row with toys set NAME --add N. Import new toys separately, with their selling prices.',
