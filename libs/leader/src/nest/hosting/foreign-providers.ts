@@ -42,6 +42,20 @@ export function firstOfEachInstance(providers: readonly object[]): ReadonlyMap<o
   return found;
 }
 
+/** Whether two providers may be proxies of one instance that {@link firstOfEachInstance} cannot mark. */
+export function areIndistinguishable(one: object, other: object): boolean {
+  const traitsOf = (provider: object): readonly unknown[] => [
+    Object.getPrototypeOf(provider),
+    ...Reflect.ownKeys(provider).flatMap((key) => [key, Object.getOwnPropertyDescriptor(provider, key)?.value]),
+  ];
+  const compare = (): boolean => {
+    if (Object.isExtensible(one) || Object.isExtensible(other)) return false;
+    const [a, b] = [traitsOf(one), traitsOf(other)];
+    return a.length === b.length && a.every((trait, offset) => Object.is(trait, b[offset]));
+  };
+  return unlessItThrows(compare) ?? false;
+}
+
 export function hasMethods(provider: unknown, names: readonly string[]): boolean {
   return names.every((name) => typeof dataPropertyOf(provider, name) === 'function');
 }

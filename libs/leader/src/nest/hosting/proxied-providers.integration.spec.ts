@@ -65,6 +65,24 @@ describe("an application whose providers Nest's instrument option replaces with 
     expect(await callsWith(values(first, createSecond(first)))).toEqual(['elected', 'elected', 'sent', 'sent']);
   });
 
+  it.each([Object.freeze, Object.seal])('rejects an instance with two tokens after %p', async (lock) => {
+    const mailer = lock(new Mailer());
+
+    await expect(callsWith(values(mailer, mailer))).rejects.toThrow('Mailer is frozen or sealed');
+  });
+
+  it('runs them once for a frozen instance with an alias', async () => {
+    const providers = [...values(Object.freeze(new Mailer())), { provide: 'alias', useExisting: 'value 0' }];
+
+    expect(await callsWith(providers)).toEqual(['elected', 'sent']);
+  });
+
+  it('runs them for each of two frozen instances that differ', async () => {
+    const mailers = ['a', 'b'].map((tenant) => Object.freeze(Object.assign(new Mailer(), { tenant })));
+
+    expect(await callsWith(values(...mailers))).toEqual(['elected', 'elected', 'sent', 'sent']);
+  });
+
   it('leaves no property on a provider, and writes none to a provider without hooks or jobs', async () => {
     const written: unknown[] = [];
     const other = new Proxy(new (class Other {})(), { defineProperty: (_, name) => written.push(name) > 0 });
