@@ -4,6 +4,7 @@ import {
   Body,
   type CanActivate,
   Controller,
+  type DynamicModule,
   type ExecutionContext,
   Get,
   type INestApplication,
@@ -21,6 +22,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { until } from '@toystore/harness';
 import { Election } from '../../group/election/election.js';
+import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import { LeaderModule } from '../leader.module.js';
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
@@ -202,6 +204,28 @@ describe("fencing tokens, as used in the manual's example,", () => {
 
     expect(shelves.size).toBe(0);
     expect(await fill(3)).toBe(200);
+  });
+});
+
+describe('an application with @RequireFence', () => {
+  class Shelves {}
+  const shelvesModule = { module: Shelves, controllers: [ShelvesController] };
+
+  const start = async (imports: DynamicModule[]): Promise<void> => {
+    const app = await NestFactory.create({ module: class Root {}, imports }, new FastifyAdapter(), { logger: false });
+    await app.init();
+    await app.close();
+  };
+
+  it('does not start if nothing stores the terms, and names the module to import', async () => {
+    await expect(start([shelvesModule])).rejects.toThrow('Import FencesModule.forRoot');
+  });
+
+  it.each([
+    ['FencesModule', () => FencesModule.forRoot({ dataDir: 'memory' })],
+    ['LeaderTestingModule', () => LeaderTestingModule.forGroups()],
+  ])('starts if another module imports %s', async (_, storage) => {
+    await expect(start([shelvesModule, storage()])).resolves.toBeUndefined();
   });
 });
 

@@ -2,33 +2,36 @@ import {
   type CanActivate,
   type ExecutionContext,
   Injectable,
+  type OnModuleInit,
   SetMetadata,
   UseGuards,
   applyDecorators,
 } from '@nestjs/common';
 import { ModuleRef, ModulesContainer, Reflector } from '@nestjs/core';
-import { ImplausibleFenceError, StaleFenceError } from '../../primitives/errors/leader-errors.js';
+import { ImplausibleFenceError, InvalidOptionsError, StaleFenceError } from '../../primitives/errors/leader-errors.js';
 import { StorageFailedError } from '../../log-store/errors.js';
 import { fenceHeader, parseFence } from './fence-header.js';
 import { fenceStoreToken, groupFenceStoreToken } from './fence-store-token.js';
 import type { FenceStore } from './fence-store.js';
-import { FenceMemory } from './fence-memory.js';
 import { problemException } from '../http/problem-details.js';
 import { leaderErrorStatus } from '../../primitives/errors/leader-error-status.js';
 
 const requireFenceMetadata = Symbol.for('@quorumkit/leader:require-fence');
 
-// Each application has one `FenceStore`, however many modules use the guard. Those modules need no imports.
-const fenceStores = new WeakMap<ModulesContainer, FenceStore>();
-
 /** The guard that `@RequireFence` applies. */
 @Injectable()
-export class FenceGuard implements CanActivate {
+export class FenceGuard implements CanActivate, OnModuleInit {
+  private store!: FenceStore;
+
   constructor(
     private readonly reflector: Reflector,
     private readonly modules: ModuleRef,
     private readonly application: ModulesContainer,
   ) {}
+
+  onModuleInit(): void {
+    this.store = this.findStore();
+  }
 
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const { group } = this.reflector.getAllAndOverride<{ readonly group: string }>(requireFenceMetadata, [
@@ -43,7 +46,7 @@ export class FenceGuard implements CanActivate {
       throw problemException(400, `The header X-Fence: ${group};<term> is required; nothing was done.`);
     }
     try {
-      await this.fenceStore.admit(fence);
+      await this.store.admit(fence);
     } catch (error) {
       if (error instanceof StorageFailedError)
         throw problemException(503, 'The fence could not be stored; nothing was done.', { code: error.code }, error);
@@ -54,17 +57,16 @@ export class FenceGuard implements CanActivate {
     return true;
   }
 
-  private get fenceStore(): FenceStore {
-    const known = fenceStores.get(this.application);
-    if (known !== undefined) return known;
-    const fenceStore = this.provided(fenceStoreToken) ?? this.provided(groupFenceStoreToken) ?? new FenceMemory();
-    fenceStores.set(this.application, fenceStore);
-    return fenceStore;
-  }
-
-  private provided(token: symbol): FenceStore | undefined {
-    const isProvided = [...this.application.values()].some(({ providers }) => providers.has(token));
-    return isProvided ? this.modules.get<FenceStore>(token, { strict: false }) : undefined;
+  /** Searches the whole application, so that the modules that use the guard need no imports. */
+  private findStore(): FenceStore {
+    const modules = [...this.application.values()];
+    const token = [fenceStoreToken, groupFenceStoreToken].find((each) =>
+      modules.some(({ providers }) => providers.has(each)),
+    );
+    if (token !== undefined) return this.modules.get<FenceStore>(token, { strict: false });
+    throw new InvalidOptionsError('@RequireFence', [
+      "it has nowhere to store the highest term, so a restart would admit a former leader. Import FencesModule.forRoot({ dataDir: './data' }), or in a test FencesModule.forRoot({ dataDir: 'memory' })",
+    ]);
   }
 }
 
@@ -84,8 +86,8 @@ export class FenceGuard implements CanActivate {
  *
  * A new term is stored durably before its request is served, so it survives a restart. It is stored in the directory of
  * `FencesModule`, in the data directory of the first group of `LeaderModule`, or on the server that stores that group's
- * log. If the application has none of these, the term is remembered only in memory. If the term cannot be stored, the
- * request is rejected with 503 and the handler does not run.
+ * log. An application with neither module does not start. If the term cannot be stored, the request is
+ * rejected with 503 and the handler does not run.
  *
  * @param group - The name of the calling leader's group.
  */
