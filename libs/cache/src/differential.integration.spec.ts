@@ -8,7 +8,7 @@ import { Browser, type Page } from '../test/differential/browser.js';
 import { withoutCache, type Source } from '../test/differential/modes.js';
 import { scenariosFor, stepsFor } from '../test/differential/scenarios.js';
 import { outside } from '../test/differential/variations.js';
-import { Prng } from './testing/simulation/prng.js';
+import { Prng } from './testing/prng.js';
 
 const seed = Number(process.env['CACHE_DIFFERENTIAL_SEED'] ?? 1);
 

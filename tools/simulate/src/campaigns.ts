@@ -1,6 +1,7 @@
-import { cacheMutants } from './cache/cache-mutants.js';
-import { moduleMutants } from './cache/modules/module-mutants.js';
-import { cacheGuarantees, moduleGuarantees } from './cache/guarantees.js';
+import { coreMutants } from './cache/mutants/core-mutants.js';
+import { moduleMutants } from './cache/mutants/module-mutants.js';
+import { ownerMutants } from './cache/mutants/owner-mutants.js';
+import { cacheGuarantees } from './cache/guarantees.js';
 import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
 import { instanceMutants } from './instances/mutants.js';
@@ -72,23 +73,13 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'cache',
-    description: 'The core of the coherent cache: one owner, several frontends.',
+    description: 'The cache’s real classes, from interceptor to publisher, one message at a time.',
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts, pauses, clock drift',
     shoppers: 'read and order',
     guarantees: cacheGuarantees,
-    mutants: cacheMutants,
+    mutants: [...coreMutants, ...ownerMutants, ...moduleMutants],
     simulation: async () => (await import('./cache/simulation.js')).simulation,
-  },
-  {
-    name: 'cache-modules',
-    description: 'The cache’s real modules, from interceptor to publisher, one message at a time.',
-    world: 'virtual',
-    faults: 'lost, delayed and duplicated messages, partitions, restarts',
-    shoppers: 'read and order',
-    guarantees: moduleGuarantees,
-    mutants: moduleMutants,
-    simulation: async () => (await import('./cache/modules/simulation.js')).simulation,
   },
   {
     name: 'instances',

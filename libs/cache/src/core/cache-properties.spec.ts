@@ -1,10 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, it } from '@jest/globals';
 import fc from 'fast-check';
 
 import { CacheModelCheck, keys, type Step } from '../../test/cache-model/cache-model-check.js';
-import { coherenceRules, coherenceRulesOver, storeRule, type CoherenceRules } from './coherence-rules.js';
-import { floorOf } from './floors.js';
-import { compareVersions } from './version.js';
 
 const stepOf = (): fc.Arbitrary<Step> => {
   const key = fc.constantFrom(...keys);
@@ -28,9 +25,9 @@ const stepOf = (): fc.Arbitrary<Step> => {
 
 const seed = Number(process.env['CACHE_PROPERTY_SEED'] ?? Date.now() % 2_147_483_647);
 
-function satisfiesGuarantees(rules: CoherenceRules) {
+function satisfiesGuarantees() {
   return fc.property(fc.array(stepOf(), { minLength: 1, maxLength: 120, size: 'max' }), (steps) => {
-    const check = new CacheModelCheck(rules);
+    const check = new CacheModelCheck();
     for (const step of steps) {
       check.take(step);
       check.check();
@@ -41,7 +38,7 @@ function satisfiesGuarantees(rules: CoherenceRules) {
 describe(`the cache's core state machine compared with a naive reference model, seed ${seed}`, () => {
   it('never serves a version older than a write acknowledged before the read, keeps LRU order, and stays bounded', () => {
     try {
-      fc.assert(satisfiesGuarantees(coherenceRules), { numRuns: 400, seed });
+      fc.assert(satisfiesGuarantees(), { numRuns: 400, seed });
     } catch (error) {
       throw new Error(
         `Replay: CACHE_PROPERTY_SEED=${seed} npx jest libs/cache/src/core/cache-properties.spec.ts\n${String(error)}`,
@@ -51,60 +48,4 @@ describe(`the cache's core state machine compared with a naive reference model, 
       );
     }
   }, 120_000);
-
-  it.each([
-    {
-      rule: 'that decides what may be stored',
-      change: { mayStore: () => 'stored', mayAnswer: () => true } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that decides which requests may join a load',
-      change: { invalidationEndsFlight: () => false, mayAnswer: () => true } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that values older than the invalidation of their group are not stored',
-      change: { floorOf: (floors, key) => floorOf(floors, key) } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that decides which requests may join a load after a group is invalidated',
-      change: { groupEndsFlights: () => false, mayAnswer: () => true } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that invalidated entries are removed',
-      change: { invalidatedMayLinger: () => true } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that decides which entries satisfy a minimum version',
-      change: { meetsMinimum: () => true } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that decides which loads satisfy a minimum version',
-      change: { joinedMeetsMinimum: () => true } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that values older than the first lease are not stored',
-      change: { firstLeaseRaisesFloor: () => false } satisfies Partial<CoherenceRules>,
-    },
-    { rule: 'that versions are compared by epoch', change: coherenceRulesOver((a, b) => a.sequence - b.sequence) },
-    {
-      rule: 'that an older value does not replace a newer one',
-      change: { mayStore: storeRule(compareVersions, ['older-than-held']) } satisfies Partial<CoherenceRules>,
-    },
-    {
-      rule: 'that a late invalidation does not remove a newer value',
-      change: { outlives: () => false } satisfies Partial<CoherenceRules>,
-    },
-  ])(
-    'fails the comparison when the cache is run without the rule $rule',
-    ({ change }) => {
-      const outcome = fc.check(satisfiesGuarantees({ ...coherenceRules, ...change }), {
-        numRuns: 2_000,
-        seed: 1,
-        endOnFailure: true,
-      });
-
-      expect(outcome.failed).toBe(true);
-    },
-    120_000,
-  );
 });

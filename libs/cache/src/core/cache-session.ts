@@ -1,11 +1,11 @@
 import { isEntryKey, type CacheKey } from './cache-key.js';
 import { heldUnder, type CoherentCacheState } from './cache-state.js';
 import { invalidate, type InvalidateOutcome } from './coherent-cache.js';
-import { clearFloors, raiseGlobalFloor } from './floors.js';
+import { clearFloors, floorOf, raiseGlobalFloor } from './floors.js';
 import { removeAll } from './held-entries.js';
-import { leaseEnd, leaseInForce, noLease, type Grant, type Lease } from './lease.js';
+import { leaseInForce, noLease, type Grant, type Lease } from './lease.js';
 import { noteChangeOfEverything } from './recent-changes.js';
-import type { Version } from './version.js';
+import { meetsMinimum, type Version } from './version.js';
 
 /** An invalidation in the data owner's response to a lease heartbeat. Its epoch is the epoch of that response. */
 export interface PendingInvalidation {
@@ -19,10 +19,10 @@ export interface PendingInvalidation {
  */
 export function flush<V>(cache: CoherentCacheState<V>): void {
   removeAll(cache);
-  if (cache.rules.flushVoidsLoads()) noteChangeOfEverything(cache.changes);
+  noteChangeOfEverything(cache.changes);
   cache.history.everythingAt = Math.max(cache.history.everythingAt, cache.changes.everythingAt);
-  const loads = [...cache.flights.values(), ...[...cache.overtakenRunning.values()].flatMap((tickets) => [...tickets])];
-  if (cache.rules.flushVoidsLoads()) for (const ticket of loads) ticket.fate = 'void';
+  const loads = [...cache.flights.values(), ...[...cache.detachedFlights.values()].flatMap((tickets) => [...tickets])];
+  for (const ticket of loads) ticket.fate = 'void';
   cache.flights.clear();
 }
 
@@ -31,7 +31,8 @@ export function flush<V>(cache: CoherentCacheState<V>): void {
  * the data, because that service then assumes that all entries cached under the previous subscription are gone.
  */
 export function beginSession<V>(cache: CoherentCacheState<V>, session: string): void {
-  if (cache.rules.newSessionStartsEmpty()) flush(cache);
+  // Invalidations are lost while a cache is not subscribed, so each new subscription (session) starts empty.
+  flush(cache);
   cache.lease = { kind: 'asked', session, grant: undefined };
 }
 
@@ -64,9 +65,8 @@ export interface LeaseResponse {
   readonly epoch: number;
   /** The highest sequence number of a write that the owner of the data had announced when it responded. */
   readonly sequence: number;
-  /** The time at which the heartbeat was sent. Like `receivedAt`, it is measured by the subscriber's clock. */
+  /** The time at which the heartbeat was sent, by the subscriber's clock. */
   readonly sentAt: number;
-  readonly receivedAt: number;
   /** The duration of the lease, or 0 if this heartbeat did not renew it. */
   readonly leaseMs: number;
   readonly invalidations: readonly PendingInvalidation[];
@@ -94,12 +94,13 @@ export type LeaseResponseOutcome =
 export function applyLeaseResponse<V>(cache: CoherentCacheState<V>, response: LeaseResponse): LeaseResponseOutcome {
   const lease = cache.lease;
   if (lease.kind === 'none' || lease.grant === undefined) return { kind: 'obsolete' };
-  if (!cache.rules.isOfThisSession(lease.session, response.session)) return { kind: 'obsolete' };
-  if (!cache.rules.isOfThisEpoch(lease.grant.epoch, response.epoch)) return { kind: 'other-epoch' };
+  if (response.session !== lease.session) return { kind: 'obsolete' };
+  if (response.epoch !== lease.grant.epoch) return { kind: 'other-epoch' };
 
-  // The invalidations are applied first, so that no request is served under the extended lease without them.
+  // The invalidations are applied first, so that no request is served under the extended lease without them. The
+  // data owner stops waiting once an invalidation is acknowledged, so the cache must have applied it by then.
   const applied: InvalidateOutcome['applied'][] = [];
-  for (const { key, sequence } of cache.rules.appliesAnswers() ? response.invalidations : []) {
+  for (const { key, sequence } of response.invalidations) {
     applied.push(invalidate(cache, key, { epoch: response.epoch, sequence }).applied);
   }
   if (response.leaseMs > 0) cache.lease = extended(cache, lease, lease.grant, response);
@@ -113,18 +114,15 @@ function extended<V>(
   grant: Grant,
   response: LeaseResponse,
 ): Lease {
-  const from = cache.rules.leaseCountsFrom(response.sentAt, response.receivedAt);
-  const end = leaseEnd({
-    from,
-    leaseMs: response.leaseMs,
-    marginMs: cache.rules.leaseMargin(cache.limits.leaseMarginMs),
-  });
+  // Counting the lease from the heartbeat's send time is safe: the data owner counts from its later arrival. The margin
+  // covers clock drift: if the data owner's clock runs faster, the lease expires there first.
+  const end = response.sentAt + response.leaseMs - cache.limits.leaseMarginMs;
   if (lease.kind === 'held') return { ...lease, until: Math.max(end, lease.until) };
   // This is the first lease since the cache subscribed, so values older than this response must not be stored. The
   // cache missed earlier invalidations, and responses from before a restart of the data's owner may still be in flight.
   const { epoch, sequence } = response;
   noteChangeOfEverything(cache.changes);
-  if (cache.rules.firstLeaseRaisesFloor()) raiseGlobalFloor(cache.floors, { epoch, sequence });
+  raiseGlobalFloor(cache.floors, { epoch, sequence });
   return { kind: 'held', session: lease.session, grant, epoch, until: end };
 }
 
@@ -141,13 +139,9 @@ export function forecast<V>(cache: CoherentCacheState<V>, key: CacheKey, now: nu
   const inForce = leaseInForce(cache.lease, now);
   const held = isEntryKey(key) ? heldUnder(cache, key) : undefined;
   const flight = cache.flights.has(key) ? 'joinable' : cache.lanes.has(key) ? 'private' : 'none';
-  const facts = {
-    floor: cache.rules.floorOf(cache.floors, key, held?.groups ?? []),
-    flight,
-    leaseInForce: inForce,
-  } as const;
+  const facts = { floor: floorOf(cache.floors, key, held?.groups ?? []), flight, leaseInForce: inForce } as const;
   if (!inForce) return { wouldServe: 'pass', ...facts };
-  if (held !== undefined && (minimum === undefined || cache.rules.meetsMinimum(held.version, minimum))) {
+  if (held !== undefined && meetsMinimum(held.version, minimum)) {
     if (now < held.freshUntil) return { wouldServe: held.kind === 'value' ? 'hit' : 'negative-hit', ...facts };
     if (now < held.revalidatedUntil) return { wouldServe: 'stale-hit', ...facts };
   }

@@ -1,5 +1,4 @@
 import type { CacheKey } from './cache-key.js';
-import { coherenceRules, type CoherenceRules } from './coherence-rules.js';
 import type { FillTicket } from './fill-ticket.js';
 import { emptyFloors, type Floors } from './floors.js';
 import type { HeldVariants } from './held-variants.js';
@@ -77,7 +76,6 @@ export interface PrivateLane {
  */
 export interface CoherentCacheState<V> {
   readonly limits: CacheLimits;
-  readonly rules: CoherenceRules;
   readonly values: Slots<CacheKey, Entry<V>>;
   /** Cached "not found" results. They are stored separately, so that requests for unknown names cannot evict values. */
   readonly absences: Slots<CacheKey, Entry<V>>;
@@ -98,7 +96,7 @@ export interface CoherentCacheState<V> {
   readonly flights: Map<CacheKey, FillTicket>;
   readonly lanes: Map<CacheKey, PrivateLane>;
   /** Loads that were invalidated while loading and are still running. Requests can no longer join them. */
-  readonly overtakenRunning: Map<CacheKey, Set<FillTicket>>;
+  readonly detachedFlights: Map<CacheKey, Set<FillTicket>>;
   readonly floors: Floors;
   lease: Lease;
   /** Whether any variant or other spelling of a key was ever used. If not, invalidations skip that lookup. */
@@ -113,12 +111,10 @@ export interface CoherentCacheState<V> {
 /** Creates an empty cache. `policy` evicts shared values only. "Not found" and per-user entries always use LRU. */
 export function createCache<V>(
   limits: CacheLimits,
-  rules: CoherenceRules = coherenceRules,
   policy: EvictionPolicy = evictionPolicies.lru,
 ): CoherentCacheState<V> {
   return {
     limits,
-    rules,
     values: policy(limits.capacity),
     absences: evictionPolicies.lru(limits.negativeCapacity),
     privates: evictionPolicies.lru(limits.privateCapacity),
@@ -130,8 +126,8 @@ export function createCache<V>(
     changes: noRecentChanges(),
     flights: new Map(),
     lanes: new Map(),
-    overtakenRunning: new Map(),
-    floors: emptyFloors(limits.floorsMax, rules.compare),
+    detachedFlights: new Map(),
+    floors: emptyFloors(limits.floorsMax),
     lease: noLease,
     hasVariants: false,
     fillsInFlight: 0,

@@ -34,7 +34,7 @@ describe('the core state machine of CoherentCache', () => {
   ) => {
     const { epoch = 1, leaseMs = 100_000, sentAt = now, sequence = 0 } = options;
     takeGrant(cache, session, { epoch, number: 1 });
-    return applyLeaseResponse(cache, { session, epoch, sequence, sentAt, receivedAt: now, leaseMs, invalidations: [] });
+    return applyLeaseResponse(cache, { session, epoch, sequence, sentAt, leaseMs, invalidations: [] });
   };
   const load = (key: CacheKey = tux): FillTicket => {
     const decision = serve(cache, key, now);
@@ -157,7 +157,7 @@ describe('the core state machine of CoherentCache', () => {
       });
 
       expect([...cache.values.entries()].map(([key]) => key)).toEqual(['toys/tux']);
-      expect([cache.absences.size, ticket.fate]).toEqual([0, 'overtaken']);
+      expect([cache.absences.size, ticket.fate]).toEqual([0, 'detached']);
       expect(fill(cache, load('products/owl'), value('owl', 4), now).kind).toBe('repeat');
     });
 
@@ -174,7 +174,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, ticket, value('old', 4), now)).toMatchObject({
         kind: 'answer',
         verdict: 'floor',
-        overtaken: true,
+        isInvalidated: true,
       });
       expect(cache.fillsInFlight).toBe(0);
     });
@@ -189,14 +189,14 @@ describe('the core state machine of CoherentCache', () => {
     });
 
     it('that carries no version prevents every running load of its key from storing its result', () => {
-      const overtaken = load();
+      const detached = load();
       invalidate(cache, tux, at(2));
       const young = load();
 
       forget(cache, tux);
 
       expect(fill(cache, young, value('young', 9), now)).toMatchObject({ kind: 'answer', verdict: 'void' });
-      expect(fill(cache, overtaken, value('old', 9), now)).toMatchObject({ kind: 'answer', verdict: 'void' });
+      expect(fill(cache, detached, value('old', 9), now)).toMatchObject({ kind: 'answer', verdict: 'void' });
     });
   });
 
@@ -301,7 +301,6 @@ describe('the core state machine of CoherentCache', () => {
         session: 's.1',
         epoch: 1,
         sentAt: now,
-        receivedAt: now,
         leaseMs: 100,
         sequence: 2,
         invalidations: [{ key: tux, sequence: 2 }],

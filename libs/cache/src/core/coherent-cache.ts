@@ -7,10 +7,9 @@ import {
   type Entry,
   type EntryScope,
 } from './cache-state.js';
-import type { FillFacts, StoreVerdict } from './coherence-rules.js';
 import { coverageOf } from './coverage.js';
 import { attemptsMax, type FillTicket } from './fill-ticket.js';
-import { raiseFloor } from './floors.js';
+import { floorOf, raiseFloor } from './floors.js';
 import { remove, removeDependents, removeEach, store } from './held-entries.js';
 import { invariant } from './invariant.js';
 import { baseTargetOf } from './key-spelling.js';
@@ -19,7 +18,7 @@ import { isHit } from './look-up.js';
 import { groupChangedSince, keyChangedSince, noteChange } from './recent-changes.js';
 import { outdatedFrom, type Sources } from './sources.js';
 import { classifyMiss } from './variant-miss.js';
-import { compareVersions, type Version } from './version.js';
+import { compareVersions, meetsMinimum, type Version } from './version.js';
 
 /**
  * Why a request is not a hit (RFC 9211 §2.2):
@@ -92,22 +91,25 @@ export function serve<V>(
     return { kind: 'hit', entry: held };
   }
 
-  const isNewEnough = held !== undefined && (minimum === undefined || cache.rules.meetsMinimum(held.version, minimum));
-  if (isNewEnough && now < held.revalidatedUntil && cache.rules.mayServeStale(cache.lease, now)) {
+  const hasLease = leaseInForce(cache.lease, now);
+  const isNewEnough = held !== undefined && meetsMinimum(held.version, minimum);
+  // An invalidated entry is removed immediately. An entry that has only expired is therefore still correct, provided
+  // that the lease guarantees the delivery of invalidations.
+  if (isNewEnough && now < held.revalidatedUntil && hasLease) {
     slotsOf(cache, held).touch(key);
     return { kind: 'stale-hit', entry: held, revalidation: revalidate(cache, key, now, arrival) };
   }
   const because = held === undefined ? classifyMiss(cache, key) : isNewEnough ? 'stale' : 'request';
   const flight = joinableFlight(cache, key, arrival);
-  if (flight !== undefined && cache.rules.mayJoin(cache.lease, flight, now))
-    return { kind: 'join', ticket: flight, because };
-  if (!leaseInForce(cache.lease, now)) return passThrough(cache, key, now, because);
+  if (!hasLease) return passThrough(cache, key, now, because);
+  // A load that started before an invalidation was acknowledged must not serve requests that arrive after it.
+  if (flight?.fate === 'live') return { kind: 'join', ticket: flight, because };
   if (cache.fillsInFlight >= cache.limits.fillsInFlightMax) return { kind: 'refuse' };
   if (isOutdated(cache, key, arrival)) return loadAlone(cache, key, now, because);
 
   const ticket = issueTicket(cache, { key, now, attempt: 1, shared: true, since: arrival?.since });
   cache.flights.set(key, ticket);
-  const lateJoinPrevented = [...(cache.overtakenRunning.get(key) ?? [])].some(({ isOverdue }) => isOverdue !== true);
+  const lateJoinPrevented = [...(cache.detachedFlights.get(key) ?? [])].some(({ isOverdue }) => isOverdue !== true);
   return { kind: 'load', ticket, because, lateJoinPrevented };
 }
 
@@ -162,8 +164,8 @@ export function serveOnError<V>(
   minimum?: Version,
 ): Entry<V> | undefined {
   const held = heldUnder(cache, key);
-  if (held === undefined || now >= held.onErrorUntil || !cache.rules.mayServeStale(cache.lease, now)) return undefined;
-  if (minimum !== undefined && !cache.rules.meetsMinimum(held.version, minimum)) return undefined;
+  if (held === undefined || now >= held.onErrorUntil || !leaseInForce(cache.lease, now)) return undefined;
+  if (!meetsMinimum(held.version, minimum)) return undefined;
   slotsOf(cache, held).touch(key);
   return held;
 }
@@ -173,8 +175,8 @@ export function serveOnError<V>(
  * `serve` once more. Any load that it returns then has started after the caller arrived, so no newer result is
  * available.
  */
-export function joinSuffices<V>(cache: CoherentCacheState<V>, loaded: Version, minimum: Version | undefined): boolean {
-  return minimum === undefined || cache.rules.joinedMeetsMinimum(loaded, minimum);
+export function joinSuffices(loaded: Version, minimum: Version | undefined): boolean {
+  return meetsMinimum(loaded, minimum);
 }
 
 /**
@@ -188,8 +190,8 @@ export function passThrough<V>(
   because: MissReason,
 ): ServeDecision<V> {
   const lane = cache.lanes.get(key);
-  if (lane !== undefined && cache.rules.mayJoinPrivate())
-    return { kind: 'pass', ticket: lane.running, role: 'joins', because };
+  // Requests must not share the running load. The data owner does not wait for a cache without a lease, so that load
+  // may have read before a write that has since been acknowledged.
   if (lane?.queued !== undefined) return { kind: 'pass', ticket: lane.queued, role: 'joins', because };
   if (cache.fillsInFlight >= cache.limits.fillsInFlightMax) return { kind: 'refuse' };
   const ticket = issueTicket(cache, { key, now, attempt: 1, shared: false });
@@ -222,18 +224,17 @@ export interface InvalidateOutcome {
  */
 export function invalidate<V>(cache: CoherentCacheState<V>, given: CacheKey, version: Version): InvalidateOutcome {
   const key = canonicalKey(given);
-  const raised = raiseFloor(cache.floors, key, version, cache.rules.mergeFloor);
+  const raised = raiseFloor(cache.floors, key, version);
   const coverage = coverageOf(cache, key);
   let dropped = raised ? removeDependents(cache, key) : 0;
   let flightsOvertaken = 0;
   for (const covered of coverage.held) {
     const held = heldUnder(cache, covered);
-    if (held === undefined || cache.rules.outlives(held.version, version)) continue;
-    if (cache.rules.invalidatedMayLinger()) slotsOf(cache, held).set(covered, { ...held, freshUntil: -Infinity });
-    else remove(cache, covered);
+    if (held === undefined || compareVersions(held.version, version) >= 0) continue;
+    remove(cache, covered);
     dropped += 1;
   }
-  if (raised) for (const loading of coverage.loading) if (overtakeFlight(cache, loading)) flightsOvertaken += 1;
+  if (raised) for (const loading of coverage.loading) if (detachFlight(cache, loading)) flightsOvertaken += 1;
   return { applied: dropped > 0 ? 'dropped' : raised ? 'raised' : 'unchanged', flightsOvertaken };
 }
 
@@ -256,8 +257,8 @@ export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, olderTh
   noteChange(cache.changes, key);
   for (const loading of coverage.loading) {
     const flight = cache.flights.get(loading);
-    for (const overtaken of cache.overtakenRunning.get(loading) ?? [])
-      if (!isGroup(key) || overtaken.since === undefined) overtaken.fate = 'void';
+    for (const detached of cache.detachedFlights.get(loading) ?? [])
+      if (!isGroup(key) || detached.since === undefined) detached.fate = 'void';
     if (flight === undefined || (isGroup(key) && flight.since !== undefined)) continue;
     flight.fate = 'void';
     cache.flights.delete(loading);
@@ -298,6 +299,10 @@ interface LoadFacts {
 export type LoadResult<V> =
   (LoadFacts & { readonly kind: 'value'; readonly value: V }) | (LoadFacts & { readonly kind: 'absence' });
 
+export type StoreVerdict = 'stored' | StoreRejection | 'no-room';
+
+export type StoreRejection = 'private' | 'void' | 'session' | 'epoch' | 'floor' | 'older-than-held';
+
 export type FillDecision<V> = {
   /**
    * True if the data owner returned a version older than an invalidation that it had sent before the load started. This
@@ -314,7 +319,7 @@ export type FillDecision<V> = {
       readonly evicted: CacheKey | undefined;
       readonly evictions?: number;
       /** True if every attempt of the load was invalidated while loading. */
-      readonly overtaken: boolean;
+      readonly isInvalidated: boolean;
       /** True if the loaded version shows that the data owner has restarted since this cache registered with it. */
       readonly epochAhead: boolean;
     }
@@ -336,15 +341,15 @@ export function fill<V>(
   // The result of a hung load must not replace that of a later one.
   if (ticket.isOverdue === true && (heldUnder(cache, ticket.key)?.readAt ?? -Infinity) > ticket.startedAt)
     ticket.fate = 'void';
-  const facts = fillFacts(cache, ticket, result, cache.flights.has(ticket.key));
   settleTicket(cache, ticket);
 
   const regressed = compareVersions(result.version, ticket.floorAtStart) < 0;
-  const mayAnswer = cache.rules.mayAnswer(facts);
-  if (!mayAnswer && ticket.attempt < attemptsMax) return { ...repeatLoad(cache, ticket, now), regressed };
+  // A load that bypasses the cache serves only callers that arrived before it started, so its result is new enough.
+  const isInvalidated = ticket.shared && isBelowFloor(cache, ticket.key, result);
+  if (isInvalidated && ticket.attempt < attemptsMax) return { ...repeatLoad(cache, ticket, now), regressed };
 
   const entry = toEntry(cache, ticket, result, now);
-  const verdict = hasRoom(cache, entry) ? cache.rules.mayStore(facts) : 'no-room';
+  const verdict = storeVerdict(cache, ticket, entry);
   const evicted = verdict === 'stored' ? store(cache, ticket.key, entry) : [];
   return {
     kind: 'answer',
@@ -352,7 +357,7 @@ export function fill<V>(
     verdict,
     evicted: evicted[0],
     ...(evicted.length > 1 && { evictions: evicted.length }),
-    overtaken: !mayAnswer,
+    isInvalidated,
     epochAhead: cache.lease.kind === 'held' && result.version.epoch > cache.lease.epoch,
     regressed,
   };
@@ -365,7 +370,7 @@ export function isInChangedGroup<V>(
   groups = noGroups,
   readAt?: ReadonlyMap<CacheKey, number>,
 ): boolean {
-  if (since === undefined || !cache.rules.judgesByGroups()) return false;
+  if (since === undefined) return false;
   if (readAt === undefined) return groupChangedSince(cache.changes, since, groups);
   return groups.some((group) => groupChangedSince(cache.changes, readAt.get(group) ?? since, [group]));
 }
@@ -374,15 +379,24 @@ function hasRoom<V>(cache: CoherentCacheState<V>, entry: Entry<V>): boolean {
   return slotsOf(cache, entry).capacity > 0 && (entry.bytes ?? 0) <= (cache.limits.maxBytes ?? Number.MAX_VALUE);
 }
 
-function fillFacts<V>(
-  cache: CoherentCacheState<V>,
-  ticket: FillTicket,
-  result: LoadResult<V>,
-  placeholderUnderKey: boolean,
-): FillFacts {
-  const floor = cache.rules.floorOf(cache.floors, ticket.key, result.groups ?? []);
-  const held = heldUnder(cache, ticket.key)?.version;
-  return { ticket, version: result.version, floor, lease: cache.lease, held, placeholderUnderKey };
+function isBelowFloor<V>(cache: CoherentCacheState<V>, key: CacheKey, { version, groups }: LoadFacts): boolean {
+  return compareVersions(version, floorOf(cache.floors, key, groups)) < 0;
+}
+
+/** Decides whether a loaded entry may be cached. If not, the verdict is the first reason against it. */
+function storeVerdict<V>(cache: CoherentCacheState<V>, ticket: FillTicket, entry: Entry<V>): StoreVerdict {
+  const { lease } = cache;
+  if (!hasRoom(cache, entry)) return 'no-room';
+  if (!ticket.shared) return 'private';
+  if (ticket.fate === 'void') return 'void';
+  if (lease.kind !== 'held' || ticket.session !== lease.session) return 'session';
+  if (entry.version.epoch !== lease.epoch) return 'epoch';
+  // A load that was invalidated in flight may still be stored if its version proves that it read after the write. For
+  // frequently written keys, most hits come from such loads.
+  if (isBelowFloor(cache, ticket.key, entry)) return 'floor';
+  const held = heldUnder(cache, ticket.key);
+  if (held !== undefined && compareVersions(held.version, entry.version) > 0) return 'older-than-held';
+  return 'stored';
 }
 
 /**
@@ -396,7 +410,7 @@ export function offer<V>(
   now: number,
 ): StoreVerdict {
   const session = sessionOf(cache.lease);
-  const floorAtStart = cache.rules.floorOf(cache.floors, key, []);
+  const floorAtStart = floorOf(cache.floors, key);
   const ticket: FillTicket = {
     id: 0,
     key,
@@ -405,11 +419,10 @@ export function offer<V>(
     attempt: 1,
     floorAtStart,
     shared: true,
-    fate: 'overtaken',
+    fate: 'detached',
   };
   const entry = toEntry(cache, ticket, result, now);
-  const facts = fillFacts(cache, ticket, result, false);
-  const verdict = hasRoom(cache, entry) ? cache.rules.mayStore(facts) : 'no-room';
+  const verdict = storeVerdict(cache, ticket, entry);
   if (verdict === 'stored') store(cache, key, entry);
   return verdict;
 }
@@ -421,7 +434,7 @@ export function failFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): v
 
 /** Lets the next request start another load instead of sharing this one, whose result can still be stored. */
 export function setAside<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
-  if (cache.flights.get(ticket.key) === ticket) ticket.isOverdue = overtakeFlight(cache, ticket.key);
+  if (cache.flights.get(ticket.key) === ticket) ticket.isOverdue = detachFlight(cache, ticket.key);
 }
 
 /**
@@ -485,7 +498,7 @@ function issueTicket<V>(
   const target = baseTargetOf(load.key);
   if (target !== load.key) cache.hasVariants = true;
   const session = sessionOf(cache.lease);
-  const floorAtStart = cache.rules.floorOf(cache.floors, load.key, noGroups);
+  const floorAtStart = floorOf(cache.floors, load.key);
   const { key, now: startedAt, attempt, shared, since } = load;
   return {
     id: cache.lastTicketId,
@@ -505,17 +518,18 @@ function settleTicket<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void
   cache.fillsInFlight -= 1;
   // Remove only this load from `flights`, because a later load may have replaced it under the key.
   if (cache.flights.get(ticket.key) === ticket) cache.flights.delete(ticket.key);
-  const overtaken = cache.overtakenRunning.get(ticket.key);
-  if (overtaken?.delete(ticket) === true && overtaken.size === 0) cache.overtakenRunning.delete(ticket.key);
+  const detached = cache.detachedFlights.get(ticket.key);
+  if (detached?.delete(ticket) === true && detached.size === 0) cache.detachedFlights.delete(ticket.key);
 }
 
-function overtakeFlight<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean {
+/** Prevents later requests from joining the key's load in flight. Returns false if there is none. */
+function detachFlight<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean {
   const flight = cache.flights.get(key);
-  if (flight === undefined || !cache.rules.invalidationEndsFlight()) return false;
-  flight.fate = 'overtaken';
+  if (flight === undefined) return false;
+  flight.fate = 'detached';
   cache.flights.delete(key);
-  const overtaken = cache.overtakenRunning.get(key);
-  if (overtaken === undefined) cache.overtakenRunning.set(key, new Set([flight]));
-  else overtaken.add(flight);
+  const detached = cache.detachedFlights.get(key);
+  if (detached === undefined) cache.detachedFlights.set(key, new Set([flight]));
+  else detached.add(flight);
   return true;
 }

@@ -16,17 +16,14 @@ export interface Coverage {
 export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Coverage {
   const target = targetOf(key);
   if (isGroup(key)) {
-    return {
-      held: [...(cache.members.get(target) ?? [])],
-      loading: cache.rules.groupEndsFlights() ? loadingKeys(cache, () => true) : [],
-    };
+    // A value's tags (groups) are known only once it is loaded, so any load in flight may have the invalidated tag.
+    return { held: [...(cache.members.get(target) ?? [])], loading: loadingKeys(cache, () => true) };
   }
   if (isWholeCollection(key)) {
     const collection = collectionOf(key);
     const belongs = (candidate: CacheKey) => collectionOf(candidate) === collection;
     return { held: [...(cache.members.get(key) ?? [])], loading: loadingKeys(cache, belongs) };
   }
-  if (!cache.rules.reachesVariants()) return { held: [key], loading: [key] };
   if (isVariant(key)) {
     const isSame = (candidate: CacheKey) => candidate === key || listedKeyOf(candidate) === key;
     return { held: [...new Set([key, ...variantsOf(cache.heldVariants, key)])], loading: loadingKeys(cache, isSame) };
@@ -38,7 +35,7 @@ export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Cove
 
 function loadingKeys<V>(cache: CoherentCacheState<V>, belongs: (key: CacheKey) => boolean): CacheKey[] {
   const found = new Set<CacheKey>();
-  for (const loads of [cache.flights, cache.overtakenRunning])
+  for (const loads of [cache.flights, cache.detachedFlights])
     for (const key of loads.keys()) if (belongs(key)) found.add(key);
   return [...found];
 }

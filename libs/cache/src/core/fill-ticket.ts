@@ -5,11 +5,11 @@ import type { Version } from './version.js';
  * What has happened to a load's key since the load started:
  *
  * - `live`: nothing.
- * - `overtaken`: a versioned invalidation arrived, or the load is overdue. The result is stored only if its version
- *   shows that it was read after every write.
+ * - `detached`: a versioned invalidation arrived, or the load is overdue. No further request joins the load. The result
+ *   is stored only if its version shows that it was read after every write.
  * - `void`: the cache was emptied, or the key was invalidated without a version. The result is never stored.
  */
-export type TicketState = 'live' | 'overtaken' | 'void';
+export type TicketState = 'live' | 'detached' | 'void';
 
 /**
  * Identifies one load. Whether a result may be stored depends on the load's own ticket.

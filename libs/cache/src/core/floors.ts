@@ -1,7 +1,7 @@
 import type { CacheKey } from './cache-key.js';
 import { targetOf } from './key-spelling.js';
 import { keysCovering } from './stored-key.js';
-import { beforeAnyVersion, compareVersions, newerOf, type CompareVersions, type Version } from './version.js';
+import { beforeAnyVersion, compareVersions, newerOf, type Version } from './version.js';
 
 /**
  * The floors of all keys. A floor is the oldest version that may still be stored under a key, and each versioned
@@ -13,16 +13,12 @@ import { beforeAnyVersion, compareVersions, newerOf, type CompareVersions, type 
  */
 export interface Floors {
   readonly max: number;
-  readonly compare: CompareVersions;
   readonly byKey: Map<CacheKey, Version>;
   global: Version;
 }
 
-/** Computes the oldest storable version for all keys when that of one key (`forgotten`) is evicted. */
-export type MergeFloor = (global: Version, forgotten: Version) => Version;
-
-export function emptyFloors(max: number, compare: CompareVersions = compareVersions): Floors {
-  return { max, compare, byKey: new Map(), global: beforeAnyVersion };
+export function emptyFloors(max: number): Floors {
+  return { max, byKey: new Map(), global: beforeAnyVersion };
 }
 
 const noGroups: readonly CacheKey[] = Object.freeze([]);
@@ -35,7 +31,7 @@ export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey
   let floor = floors.global;
   const raise = (about: CacheKey) => {
     const raised = floors.byKey.get(targetOf(about));
-    if (raised !== undefined) floor = newerOf(floor, raised, floors.compare);
+    if (raised !== undefined) floor = newerOf(floor, raised);
   };
   for (const covering of keysCovering(key)) raise(covering);
   for (const group of groups) raise(group);
@@ -49,19 +45,19 @@ export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey
  * is late or a duplicate, or the invalidation comes from an earlier run of the data owner, whose values can no longer
  * be stored.
  */
-export function raiseFloor(floors: Floors, given: CacheKey, version: Version, merge: MergeFloor = newerOf): boolean {
+export function raiseFloor(floors: Floors, given: CacheKey, version: Version): boolean {
   if (version.epoch < floors.global.epoch) return false;
   const key = targetOf(given);
   const own = floors.byKey.get(key);
-  if (own !== undefined && floors.compare(own, version) >= 0) return false;
+  if (own !== undefined && compareVersions(own, version) >= 0) return false;
   floors.byKey.delete(key);
   floors.byKey.set(key, version);
-  if (floors.byKey.size > floors.max) forgetOldest(floors, merge);
+  if (floors.byKey.size > floors.max) forgetOldest(floors);
   return true;
 }
 
 export function raiseGlobalFloor(floors: Floors, version: Version): void {
-  floors.global = newerOf(floors.global, version, floors.compare);
+  floors.global = newerOf(floors.global, version);
 }
 
 export function clearFloors(floors: Floors): void {
@@ -69,10 +65,10 @@ export function clearFloors(floors: Floors): void {
   floors.global = beforeAnyVersion;
 }
 
-function forgetOldest(floors: Floors, merge: MergeFloor): void {
+function forgetOldest(floors: Floors): void {
   for (const [key, version] of floors.byKey) {
     floors.byKey.delete(key);
-    floors.global = merge(floors.global, version);
+    raiseGlobalFloor(floors, version);
     return;
   }
 }

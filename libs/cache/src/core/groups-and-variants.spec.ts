@@ -43,7 +43,7 @@ beforeEach(() => {
   cache = createCache<string>(limits);
   beginSession(cache, 's.1');
   takeGrant(cache, 's.1', { epoch: 1, number: 1 });
-  const renewal = { sentAt: 0, receivedAt: 0, leaseMs: 100_000, sequence: 0, invalidations: [] };
+  const renewal = { sentAt: 0, leaseMs: 100_000, sequence: 0, invalidations: [] };
   applyLeaseResponse(cache, { session: 's.1', epoch: 1, ...renewal });
 });
 

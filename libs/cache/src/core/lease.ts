@@ -43,18 +43,3 @@ export function sessionOf(lease: Lease): string | undefined {
 export function remainingMs(lease: Lease, now: number): number {
   return lease.kind === 'held' ? Math.max(0, lease.until - now) : 0;
 }
-
-export interface LeaseTerm {
-  /**
-   * The time from which the lease counts: when its heartbeat was sent, or when the response arrived. The rule
-   * `leaseCountsFrom` chooses between them.
-   */
-  readonly from: number;
-  readonly leaseMs: number;
-  /** The time that is subtracted from the lease duration to allow for clock drift. */
-  readonly marginMs: number;
-}
-
-export function leaseEnd(term: LeaseTerm): number {
-  return term.from + term.leaseMs - term.marginMs;
-}

@@ -1,5 +1,4 @@
 import type { CacheKey } from './cache-key.js';
-import { ownerRules, type OwnerRules } from './owner-rules.js';
 import type { Session } from './session.js';
 
 /** Identifies a write that waits for caches to acknowledge it. The caller picks the ID and must never reuse it. */
@@ -57,7 +56,7 @@ export interface SubscribedSession {
    */
   leaseEndsAt: number;
   /** True if the subscriber's unacknowledged keys have exceeded `pendingKeysMax`. Its lease is no longer renewed. */
-  condemned: boolean;
+  hasOverflowed: boolean;
   readonly pending: Map<CacheKey, PendingKey>;
   /** The writes that wait for this subscriber's lease to expire, because it had too many unacknowledged keys. */
   waitingForLeaseEnd: MutationId[];
@@ -72,7 +71,6 @@ export const neverLeased = -Infinity;
  */
 export interface SubscriberLedger {
   readonly limits: LedgerLimits;
-  readonly rules: OwnerRules;
   readonly epoch: number;
   readonly graceEndsAt: number;
   readonly sessions: Map<string, SubscribedSession>;
@@ -94,11 +92,9 @@ export interface SubscriberLedger {
 export function openLedger(
   limits: LedgerLimits,
   run: { readonly epoch: number; readonly graceEndsAt: number },
-  rules: OwnerRules = ownerRules,
 ): SubscriberLedger {
   return {
     limits,
-    rules,
     epoch: run.epoch,
     graceEndsAt: run.graceEndsAt,
     sessions: new Map(),

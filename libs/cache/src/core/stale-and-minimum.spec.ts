@@ -47,7 +47,7 @@ beforeEach(() => {
   cache = createCache<string>(limits);
   beginSession(cache, 's.1');
   takeGrant(cache, 's.1', { epoch: 1, number: 1 });
-  const renewal = { sentAt: 0, receivedAt: 0, leaseMs, sequence: 0, invalidations: [] };
+  const renewal = { sentAt: 0, leaseMs, sequence: 0, invalidations: [] };
   applyLeaseResponse(cache, { session: 's.1', epoch: 1, ...renewal });
 });
 
@@ -150,11 +150,11 @@ describe('a cache read that requires a minimum version (read-your-writes)', () =
   });
 
   it('accepts the result of a load in flight only if it is new enough', () => {
-    expect([
-      joinSuffices(cache, at(5), undefined),
-      joinSuffices(cache, at(5), at(5)),
-      joinSuffices(cache, at(4), at(5)),
-    ]).toEqual([true, true, false]);
+    expect([joinSuffices(at(5), undefined), joinSuffices(at(5), at(5)), joinSuffices(at(4), at(5))]).toEqual([
+      true,
+      true,
+      false,
+    ]);
   });
 
   it('is not served an expired entry below that version, either while reloading or after an error', () => {

@@ -12,7 +12,7 @@ import {
   type SubscriberFacts,
   type SubscriberLedger,
 } from './ledger-state.js';
-import { formatSession, parseSession } from './session.js';
+import { formatSession, parseSession, supersedes } from './session.js';
 
 /**
  * The maximum number of invalidations in a heartbeat response. It also bounds the acknowledgements in the next
@@ -39,8 +39,8 @@ export type SubscribeDecision =
 export function subscribe(ledger: SubscriberLedger, facts: SubscriberFacts, now: number): SubscribeDecision {
   expireLeases(ledger, now);
   for (const other of [...ledger.sessions.values()]) {
-    if (ledger.rules.registrationEnds(facts.session, other.facts.session)) dropSession(ledger, other);
-    else if (ledger.rules.registrationEnds(other.facts.session, facts.session)) return { kind: 'superseded' };
+    if (supersedes(facts.session, other.facts.session)) dropSession(ledger, other);
+    else if (supersedes(other.facts.session, facts.session)) return { kind: 'superseded' };
   }
   const name = formatSession(facts.session);
   const known = ledger.sessions.get(name);
@@ -50,9 +50,10 @@ export function subscribe(ledger: SubscriberLedger, facts: SubscriberFacts, now:
 
   ledger.grants += 1;
   const grant = ledger.grants;
-  const leaseEndsAt = ledger.rules.registrationGetsLease() ? now + ledger.limits.leaseMs : neverLeased;
-  const nothing = { condemned: false, pending: new Map<CacheKey, PendingKey>(), waitingForLeaseEnd: [] };
-  ledger.sessions.set(name, { name, facts, grant, leaseEndsAt, ...nothing });
+  const nothing = { hasOverflowed: false, pending: new Map<CacheKey, PendingKey>(), waitingForLeaseEnd: [] };
+  // A cache that receives no responses subscribes again and again. If each attempt obtained a lease, writes would wait
+  // for leases that are never used.
+  ledger.sessions.set(name, { name, facts, grant, leaseEndsAt: neverLeased, ...nothing });
   return { kind: 'granted', grant };
 }
 
@@ -88,8 +89,10 @@ export function heartbeat(ledger: SubscriberLedger, beat: Heartbeat, now: number
   expireLeases(ledger, now);
   const session = ledger.sessions.get(beat.session);
   if (session === undefined || session.facts.id !== beat.subscriberId) return { kind: 'void' };
-  if (!ledger.rules.isCurrentEpoch(ledger.epoch, beat.epoch)) return { kind: 'void' };
-  if (!ledger.rules.recognises(session.grant, beat.grant)) return { kind: 'void' };
+  if (beat.epoch !== ledger.epoch) return { kind: 'void' };
+  // Each time a cache subscribes, it gets a new number that its heartbeats must echo. Without this check, a delayed
+  // duplicate of its request could revive an ended subscription, although the cache has missed an invalidation.
+  if (beat.grant !== session.grant) return { kind: 'void' };
   for (const { key, sequence } of beat.acknowledged) acknowledge(ledger, { session: beat.session, key, sequence });
   const leaseMs = renew(ledger, session, now);
   return { kind: 'known', leaseMs, sequence: ledger.sequence, invalidations: outstandingOf(session) };
@@ -109,7 +112,7 @@ export function unsubscribe(ledger: SubscriberLedger, sessionName: string): void
 export function recordResponder(ledger: SubscriberLedger, sessionName: string, responderName: string): void {
   const session = ledger.sessions.get(sessionName);
   const responder = parseSession(responderName);
-  if (session !== undefined && responder !== undefined && ledger.rules.answerEnds(responder, session.facts.session))
+  if (session !== undefined && responder !== undefined && supersedes(responder, session.facts.session))
     dropSession(ledger, session);
 }
 
@@ -141,10 +144,11 @@ export function announce(ledger: SubscriberLedger, change: Announcement, now: nu
     if (session.leaseEndsAt === neverLeased) continue;
     if (except?.includes(session.name) === true) continue;
     // A cache whose lease has expired would miss this write. It is unsubscribed, and must start empty if it returns.
-    if (ledger.rules.forgetsWhoMissed(session.leaseEndsAt, now)) dropSession(ledger, session);
+    if (now >= session.leaseEndsAt) dropSession(ledger, session);
     else for (const key of change.keys) enqueue(ledger, session, key, change, now);
   }
-  if (change.awaited && ledger.rules.graceHolds(ledger.graceEndsAt, now)) {
+  // Leases that the data owner granted before it restarted may still be valid.
+  if (change.awaited && now < ledger.graceEndsAt) {
     block(ledger, change.mutation);
     ledger.waitingForGrace.push(change.mutation);
   }
@@ -192,9 +196,8 @@ export function acknowledge(
   const session = ledger.sessions.get(ack.session);
   const pending = session?.pending.get(ack.key);
   if (session === undefined || pending === undefined) return;
-  const { covers } = ledger.rules;
-  for (const { mutation, sequence } of pending.waiting) if (covers(ack.sequence, sequence)) unblock(ledger, mutation);
-  pending.waiting = pending.waiting.filter(({ sequence }) => !covers(ack.sequence, sequence));
+  for (const { mutation, sequence } of pending.waiting) if (sequence <= ack.sequence) unblock(ledger, mutation);
+  pending.waiting = pending.waiting.filter(({ sequence }) => sequence > ack.sequence);
   if (pending.sent !== undefined && pending.sent.sequence <= ack.sequence) pending.sent = undefined;
   if (pending.queued !== undefined && pending.queued.sequence <= ack.sequence) pending.queued = undefined;
   if (pending.queued !== undefined && pending.sent === undefined) ledger.ready.add(pending);
@@ -204,7 +207,7 @@ export function acknowledge(
 /** Returns the writes that no longer have to wait for any cache. Each write is returned only once. */
 export function takeReleased(ledger: SubscriberLedger, now: number): readonly MutationId[] {
   expireLeases(ledger, now);
-  if (ledger.waitingForGrace.length > 0 && !ledger.rules.graceHolds(ledger.graceEndsAt, now)) {
+  if (ledger.waitingForGrace.length > 0 && now >= ledger.graceEndsAt) {
     for (const mutation of ledger.waitingForGrace) unblock(ledger, mutation);
     ledger.waitingForGrace = [];
   }
@@ -220,7 +223,7 @@ export function takeReleased(ledger: SubscriberLedger, now: number): readonly Mu
 export function nextLedgerDeadline(ledger: SubscriberLedger): number {
   let deadline = ledger.waitingForGrace.length > 0 ? ledger.graceEndsAt : Infinity;
   for (const session of ledger.sessions.values()) {
-    if (session.pending.size > 0 || session.condemned) deadline = Math.min(deadline, session.leaseEndsAt);
+    if (session.pending.size > 0 || session.hasOverflowed) deadline = Math.min(deadline, session.leaseEndsAt);
   }
   return deadline;
 }
@@ -249,11 +252,11 @@ function enqueue(
   change: Announcement,
   now: number,
 ): void {
-  const waits = change.awaited && ledger.rules.mustWaitFor(session.leaseEndsAt, now);
+  const waits = change.awaited;
   if (waits) block(ledger, change.mutation);
   let pending = session.pending.get(key);
   if (pending === undefined && session.pending.size >= ledger.limits.pendingKeysMax) {
-    session.condemned = true;
+    session.hasOverflowed = true;
     if (waits) session.waitingForLeaseEnd.push(change.mutation);
     return;
   }
@@ -287,12 +290,13 @@ export function outstandingOf(session: SubscribedSession): readonly PendingInval
   return outstanding;
 }
 
-/** Renews the lease if the rules allow it. Returns the granted duration, or 0 if the lease was not renewed. */
+/** Renews the lease, unless the subscriber is behind. Returns the granted duration, or 0 if the lease was not renewed. */
 function renew(ledger: SubscriberLedger, session: SubscribedSession, now: number): number {
+  if (session.hasOverflowed) return 0;
+  // Stop renewing once an invalidation is unacknowledged for over `renewGuardMs`. Otherwise a subscriber could block
+  // mutations forever if its heartbeats arrive but its invalidations or acknowledgements are lost.
   const oldest = oldestOutstanding(session);
-  const oldestMs = oldest === undefined ? undefined : now - oldest;
-  if (session.condemned && !ledger.rules.mayRenewAfterOverflow()) return 0;
-  if (!ledger.rules.mayRenew(oldestMs, ledger.limits.renewGuardMs)) return 0;
+  if (oldest !== undefined && now - oldest > ledger.limits.renewGuardMs) return 0;
   session.leaseEndsAt = now + ledger.limits.leaseMs;
   return ledger.limits.leaseMs;
 }
@@ -303,8 +307,8 @@ function renew(ledger: SubscriberLedger, session: SubscribedSession, now: number
  */
 function expireLeases(ledger: SubscriberLedger, now: number): void {
   for (const session of [...ledger.sessions.values()]) {
-    const hasMissed = session.pending.size > 0 || session.condemned;
-    if (hasMissed && ledger.rules.forgetsWhoMissed(session.leaseEndsAt, now)) dropSession(ledger, session);
+    const hasMissed = session.pending.size > 0 || session.hasOverflowed;
+    if (hasMissed && now >= session.leaseEndsAt) dropSession(ledger, session);
   }
 }
 

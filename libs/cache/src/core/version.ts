@@ -21,10 +21,13 @@ export function compareVersions(a: Version, b: Version): number {
   return a.epoch === b.epoch ? a.sequence - b.sequence : a.epoch - b.epoch;
 }
 
-export type CompareVersions = (a: Version, b: Version) => number;
+/** Whether a value of `version` is new enough for a client that has seen the version `minimum`, if any. */
+export function meetsMinimum(version: Version, minimum: Version | undefined): boolean {
+  return minimum === undefined || compareVersions(version, minimum) >= 0;
+}
 
-export function newerOf(a: Version, b: Version, compare: CompareVersions = compareVersions): Version {
-  return compare(a, b) >= 0 ? a : b;
+export function newerOf(a: Version, b: Version): Version {
+  return compareVersions(a, b) >= 0 ? a : b;
 }
 
 export function isVersionPart(value: unknown): value is number {

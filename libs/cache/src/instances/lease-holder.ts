@@ -45,7 +45,7 @@ export class LeaseHolder {
     // This instance received no invalidations before its first lease, and a write from that time may still commit. The
     // leader therefore sends the keys of such writes with the first lease, and they must not be cached yet.
     if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
-    const times = { sentAt, receivedAt: scheduler.now(), leaseMs: outcome.leaseMs };
+    const times = { sentAt, leaseMs: outcome.leaseMs };
     applyLeaseResponse(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });
     return outcome;
   }

@@ -2,6 +2,7 @@ import { isObservable, Subscription } from 'rxjs';
 
 import type { CacheKey } from '../core/cache-key.js';
 import type { Approval, Entry } from '../core/cache-state.js';
+import { floorOf } from '../core/floors.js';
 import { addGroups } from '../core/held-entries.js';
 import { groupChangedSince } from '../core/recent-changes.js';
 import { arrivalOf } from '../serving/arrival.js';
@@ -179,7 +180,7 @@ export class RouteLoad {
     if (groups.length === 0) return undefined;
     const isOutdated =
       groupChangedSince(state.changes, arrivalOf(runtime, nodeRequestOf(request)) ?? startedAt, groups) ||
-      compareVersions(entry.version, state.rules.floorOf(state.floors, this.key, groups)) < 0;
+      compareVersions(entry.version, floorOf(state.floors, this.key, groups)) < 0;
     if (isOutdated || entry.groups.length + groups.length > groupsPerEntryMax) return 'unapproved';
     addGroups(state, this.key, entry, groups);
     return undefined;

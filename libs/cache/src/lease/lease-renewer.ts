@@ -189,7 +189,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
 
     if (response.status === 404 || response.status === 410) return this.loseSession(sentAt);
     const renewal = bodyOf(response, 200, parseHeartbeatResponse);
-    const outcome = applyLeaseResponse(state, { session, sentAt, receivedAt: scheduler.now(), ...renewal });
+    const outcome = applyLeaseResponse(state, { session, sentAt, ...renewal });
     if (this.stopping) return 0;
     if (outcome.kind !== 'applied') return this.loseSession(sentAt);
     for (const applied of outcome.applied) this.store.invalidations.add('heartbeat', applied);

@@ -21,7 +21,7 @@ export function databaseMode(store: CacheStore, database: FollowedDatabase): Cac
     mayJoinLoads: () => !database.isInTransaction,
     // Without the suspension, the request might have been a hit.
     isExemptFromLimit: (route) => database.isSuspended(route),
-    track: (key, how, load) => database.track(key, how, load),
+    track: (key, terms, load) => database.track(key, terms, load),
 
     hasOtherWriters: true,
 

@@ -26,16 +26,16 @@ export class DatabaseReads {
    */
   afterBarrier(given: ReadRequest, reader: Reader): Served | Promise<Served> {
     const { database } = this;
-    const isRoute = given.how.request !== undefined;
+    const isRoute = given.terms.request !== undefined;
     // Caching may be paused because of a low hit rate. For a route, the interceptor has already checked that.
     const isPaused = !isRoute && database.isPaused(given.key);
     // A paused call saves the poll, unless its key is already loading. Concurrent calls need it to share a load safely.
     const skipsPoll = isPaused && !this.unpolledLoads.has(given.key);
     if (skipsPoll) this.unpolledLoads.add(given.key);
-    const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
+    const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.terms.maxStalenessMs));
     // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return reader.respond(given);
-    const isOutsideRequest = !isRoute && given.how.tables?.length !== 0 && !database.isInRequest;
+    const isOutsideRequest = !isRoute && given.terms.tables?.length !== 0 && !database.isInRequest;
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = nextTick(this.store.state.changes);
       const detail = isPaused ? 'paused' : isConfirmed ? undefined : 'database';
@@ -53,7 +53,7 @@ export class DatabaseReads {
   checkHit(hit: HitDecision, request: ReadRequest, now: number, reader: Reader): Promise<Served> | undefined {
     if (!this.database.isCheckDue(hit.entry, now)) return undefined;
     if (this.database.isOnProbation(hit.entry)) return this.replaced(hit.entry, request, reader);
-    if (hit.kind !== 'hit' || (request.how as TrackedTerms).isOutsideRequest === true) return undefined;
+    if (hit.kind !== 'hit' || (request.terms as TrackedTerms).isOutsideRequest === true) return undefined;
     return this.verified(countHit(this.store.counters, hit, now), request, reader);
   }
 
@@ -65,10 +65,10 @@ export class DatabaseReads {
     const { state, scheduler } = this.store;
     const held = heldUnder(state, request.key);
     const isServed = held && isHit(state, held, scheduler.now()) && !this.database.isOnProbation(held);
-    const terms: TrackedTerms = { isOutsideRequest: true };
+    const terms: TrackedTerms = { ...request.terms, isOutsideRequest: true };
     return {
       ...request,
-      how: { ...request.how, ...terms },
+      terms,
       isUncacheable: !isServed && !state.flights.has(request.key),
     };
   }

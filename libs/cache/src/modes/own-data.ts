@@ -22,5 +22,5 @@ export function leaseToItself(
   const { sequence } = ownVersion;
   beginSession(state, session);
   takeGrant(state, session, { epoch, number: 1 });
-  applyLeaseResponse(state, { session, epoch, sequence, sentAt: now, receivedAt: now, leaseMs, invalidations: [] });
+  applyLeaseResponse(state, { session, epoch, sequence, sentAt: now, leaseMs, invalidations: [] });
 }

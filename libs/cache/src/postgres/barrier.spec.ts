@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { setImmediate } from 'node:timers/promises';
 
-import { Prng } from '../testing/simulation/prng.js';
+import { Prng } from '../testing/prng.js';
 import { Barrier } from './barrier.js';
 
 /**

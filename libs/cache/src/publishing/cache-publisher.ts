@@ -4,7 +4,6 @@ import type { Cancel, Scheduler } from '../calls/scheduler.js';
 import { isCacheKey, type CacheKey } from '../core/cache-key.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { openLedger, type MutationId, type SubscriberFacts, type SubscriberLedger } from '../core/ledger-state.js';
-import type { OwnerRules } from '../core/owner-rules.js';
 import {
   acknowledge,
   adoptWaiting,
@@ -69,8 +68,6 @@ export interface PublisherParts {
   readonly scheduler: Scheduler;
   readonly calls: SubscriberCalls;
   readonly counters: PublisherCounters;
-  /** The rules of the cache coherence protocol. Defaults to `ownerRules`, which only model-checking tests replace. */
-  readonly rules?: OwnerRules;
 }
 
 const retryDelaysMs = [20, 50, 100, 200, 400] as const;
@@ -126,7 +123,7 @@ export class CachePublisher implements OnApplicationShutdown {
    */
   open(epoch: number, options: { readonly graceMs?: number } = {}): void {
     if (this.isStopped) return;
-    const { config, scheduler, rules } = this.parts;
+    const { config, scheduler } = this.parts;
     const graceMs = options.graceMs ?? config.leaseMs;
     invariant(isVersionPart(epoch), `an epoch must be a non-negative whole number, got ${epoch}`);
     invariant(Number.isFinite(graceMs) && graceMs >= 0, `graceMs must be a non-negative number, got ${graceMs}`);
@@ -136,7 +133,7 @@ export class CachePublisher implements OnApplicationShutdown {
       `epochs must increase, got ${epoch} after ${previous?.epoch}`,
     );
     const leasesEndAt = previous === undefined ? -Infinity : lastLeaseEnd(previous);
-    this.ledger = openLedger(config, { epoch, graceEndsAt: Math.max(scheduler.now() + graceMs, leasesEndAt) }, rules);
+    this.ledger = openLedger(config, { epoch, graceEndsAt: Math.max(scheduler.now() + graceMs, leasesEndAt) });
     if (previous !== undefined) adoptWaiting(this.ledger, previous);
     this.settle();
   }

@@ -46,7 +46,7 @@ interface LoadRules {
   /** Whether a load beyond an explicit `fillsInFlightMax` runs uncached instead of failing. */
   isExemptFromLimit(route: RouteOptions | CacheKey): boolean;
   /** Runs a load and observes its reads. If the mode observes none, it returns undefined and does not run the load. */
-  track<T>(key: CacheKey, how: LookUp, load: () => Promise<T>): Promise<TrackedLoad<T>> | undefined;
+  track<T>(key: CacheKey, terms: LookUp, load: () => Promise<T>): Promise<TrackedLoad<T>> | undefined;
   /** @throws UnversionedValueError if the result needs a version and has none. */
   versionOf(key: CacheKey, loaded: Loaded<unknown>): Version;
   /** Returns the version if those of the entries can be compared with it, and undefined if they are all the same. */

@@ -4,7 +4,6 @@ import { Subject } from 'rxjs';
 
 import type { Scheduler } from '../calls/scheduler.js';
 import { createCache, type CoherentCacheState } from '../core/cache-state.js';
-import type { CoherenceRules } from '../core/coherence-rules.js';
 import { CacheAdvice } from './cache-advice.js';
 import { zeroCounters, type CacheCounters } from './cache-counters.js';
 import type { CacheSettings } from './cache-settings.js';
@@ -30,11 +29,7 @@ export interface CacheStore<Config extends CacheSettings = CacheSettings> {
   readonly capability: string;
 }
 
-export function createStore<Config extends CacheSettings>(
-  config: Config,
-  scheduler: Scheduler,
-  rules?: CoherenceRules,
-): CacheStore<Config> {
+export function createStore<Config extends CacheSettings>(config: Config, scheduler: Scheduler): CacheStore<Config> {
   const state = createCache<Payload>(
     {
       capacity: config.capacity,
@@ -47,7 +42,6 @@ export function createStore<Config extends CacheSettings>(
       privateCapacity: config.privateCapacity,
       maxBytes: config.maxBytes,
     },
-    rules,
     config.eviction,
   );
   return {

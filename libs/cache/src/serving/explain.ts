@@ -5,7 +5,7 @@ import { variantsOf } from '../core/held-variants.js';
 import { targetOf } from '../core/key-spelling.js';
 import { remainingMs } from '../core/lease.js';
 import { keysCovering, storedKeyOf } from '../core/stored-key.js';
-import { formatVersion, type Version } from '../core/version.js';
+import { formatVersion, meetsMinimum, type Version } from '../core/version.js';
 import type { Prospect } from './cache-mode.js';
 import type { CacheExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
@@ -80,7 +80,7 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
     case 'load':
       if (held === undefined)
         return `${whyNotCached(state, key)} The loaded value will be cached if it is not older than ${formatVersion(floor)}.`;
-      if (minimum !== undefined && !state.rules.meetsMinimum(held.version, minimum)) {
+      if (minimum !== undefined && !meetsMinimum(held.version, minimum)) {
         return `The entry of version ${version} is older than version ${formatVersion(minimum)}, which the request has seen, so it will be reloaded.`;
       }
       return `The entry of version ${version} has expired and will be reloaded.`;

@@ -43,7 +43,7 @@ export async function loadInTime(
   void superseded?.then(() => stop?.(new SupersededError()));
   let loading: Promise<unknown> | undefined;
   try {
-    const loaded = performLoad(runtime, request, request.how.ignoresSignal === true ? neverAborted : abort.signal);
+    const loaded = performLoad(runtime, request, request.terms.ignoresSignal === true ? neverAborted : abort.signal);
     loading = loaded;
     return await Promise.race([loaded, stopped]);
   } catch (error) {

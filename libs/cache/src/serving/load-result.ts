@@ -31,7 +31,7 @@ export function toResult(
   { config, mode }: Pick<CacheRuntime, 'config' | 'mode'>,
   key: CacheKey,
   loaded: LoadedResponse,
-  how: Pick<LookUp, 'keep' | 'groups'> & { readonly sources?: Sources },
+  terms: Pick<LookUp, 'keep' | 'groups'> & { readonly sources?: Sources },
 ): LoadResult<Payload> {
   const version = mode.versionOf(key, loaded);
   if (typeof loaded !== 'object' || loaded === null || !('value' in loaded || loaded.absent === true))
@@ -39,10 +39,10 @@ export function toResult(
       `The loader for ${listedKeyOf(key)} returned neither { value } nor { absent: true }. Return one of these, or use wrap, which takes the plain value. Nothing was stored.`,
     );
   // A route's entry can join further groups, so it needs its own list.
-  const groups = [...groupKeys(key, how.groups, loaded.groups)];
-  const keep = { ...how.keep, ttlMs: how.keep?.ttlMs ?? config.ttlMs };
+  const groups = [...groupKeys(key, terms.groups, loaded.groups)];
+  const keep = { ...terms.keep, ttlMs: terms.keep?.ttlMs ?? config.ttlMs };
   // The copy keeps work that outlives the load from changing the entry's sources.
-  const sources = how.sources?.size ? new Map(how.sources) : undefined;
+  const sources = terms.sources?.size ? new Map(terms.sources) : undefined;
   const indexBytes = (groups.length + 2 * (sources?.size ?? 0)) * groupBytes;
   const bytes = groups.length > groupsPerEntryMax ? Infinity : entryBytes + 2 * key.length + indexBytes;
   const facts = { version, groups, sources, keep, approval: loaded.approval };

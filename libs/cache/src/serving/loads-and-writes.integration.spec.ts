@@ -2,7 +2,6 @@ import { describe, expect, it, jest } from '@jest/globals';
 
 import { systemScheduler } from '../calls/scheduler.js';
 import { cacheGroup, type CacheKey } from '../core/cache-key.js';
-import { coherenceRules, type CoherenceRules } from '../core/coherence-rules.js';
 import { noLease } from '../core/lease.js';
 import { HoldOffs } from '../instances/hold-offs.js';
 import { noteChange } from '../core/recent-changes.js';
@@ -10,7 +9,7 @@ import { instancesMode } from '../modes/instances-mode.js';
 import { leaseToItself } from '../modes/own-data.js';
 import { chooseMode } from '../module/choose-mode.js';
 import { createGate } from '../testing/gate.js';
-import { Prng } from '../testing/simulation/prng.js';
+import { Prng } from '../testing/prng.js';
 import { arrive } from './arrival.js';
 import type { KeepingOptions } from './cache-options.js';
 import { createRuntime } from './cache-runtime.js';
@@ -168,10 +167,9 @@ describe('the cache under random interleavings of reads in Nest guards, nested l
    * Returns the number of stale responses and of hits. The run uses promises and no timers, so each seed is
    * deterministic.
    */
-  async function play(seed: number, bug: Partial<CoherenceRules> = {}): Promise<{ stale: number; hits: number }> {
+  async function play(seed: number): Promise<{ stale: number; hits: number }> {
     const random = new Prng(seed);
     const cache = ownCache({ capacity: 4 });
-    Object.assign(cache.runtime.state, { rules: { ...coherenceRules, ...bug } });
     const rows = [0, 0, 0];
     const acknowledged = [0, 0, 0];
     const pick = (count: number): number => random.integer(0, count - 1);
@@ -218,14 +216,4 @@ describe('the cache under random interleavings of reads in Nest guards, nested l
       expect({ seed, stale, hasHits: hits > 10 }).toEqual({ seed, stale: 0, hasHits: true });
     }
   });
-
-  it.each(['countsFromArrival', 'judgesByGroups', 'lateJoinerAsksAgain'])(
-    'serves a stale response when the coherence rule %s is disabled, which shows that the rule is needed',
-    async (rule) => {
-      let seed = 1;
-      while (seed <= 40 && (await play(seed, { [rule]: () => false })).stale === 0) seed++;
-
-      expect(seed).toBeLessThanOrEqual(40);
-    },
-  );
 });

@@ -62,6 +62,6 @@ export interface LookUp extends DatabaseTerms {
  * Returns the `ttlMs` that a read passes on to the loads that use its result. A call's own `ttlMs` replaces the one that
  * its load has inherited. That of a route describes only the response.
  */
-export function dependentTtlOf(how: LookUp, inheritedTtlMs?: number): number | undefined {
-  return (how.routeOptions === undefined ? how.keep?.ttlMs : undefined) ?? inheritedTtlMs;
+export function dependentTtlOf(terms: LookUp, inheritedTtlMs?: number): number | undefined {
+  return (terms.routeOptions === undefined ? terms.keep?.ttlMs : undefined) ?? inheritedTtlMs;
 }

@@ -1,5 +1,6 @@
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import type { LoadResult, RetentionOptions } from '../core/coherent-cache.js';
+import { floorOf } from '../core/floors.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { TrackedLoad } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
@@ -17,7 +18,7 @@ export type PerformedLoad = LoadResult<Payload> & { readonly isUncacheable?: boo
 export interface RequestedLoad {
   readonly key: CacheKey;
   readonly load: (signal: AbortSignal) => Promise<Loaded<unknown>>;
-  readonly how: LookUp;
+  readonly terms: LookUp;
   readonly knownGroups?: readonly CacheKey[] | undefined;
   /** Receives the load's scope, for a caller that needs its keys and groups even if the load fails. */
   readonly started?: (scope: LoadScope) => void;
@@ -30,35 +31,35 @@ export interface RequestedLoad {
  */
 export async function performLoad(
   runtime: CacheRuntime,
-  { key, load, how, knownGroups, started }: RequestedLoad,
+  { key, load, terms, knownGroups, started }: RequestedLoad,
   signal: AbortSignal,
 ): Promise<PerformedLoad> {
   const { advice, state, mode } = runtime;
-  const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
-  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)), key);
-  scope.groups.push(...(how.groups ?? []));
+  const floor = floorOf(state.floors, key, knownGroups);
+  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, terms.minimum ?? beforeAnyVersion)), key);
+  scope.groups.push(...(terms.groups ?? []));
   started?.(scope);
   const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
-  const tracking = mode.track(key, how, run);
+  const tracking = mode.track(key, terms, run);
   const tracked = tracking && (await tracking);
   const loaded = tracked === undefined ? await run() : tracked.loaded;
   const groups = [...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
   try {
     const result = {
       ...toResult(runtime, key, loaded, {
-        ...how,
-        keep: retentionOf(runtime, how, scope),
+        ...terms,
+        keep: retentionOf(runtime, terms, scope),
         groups,
         sources: scope.sources,
       }),
-      expiresAt: how.keep?.ttlMs === undefined ? scope.expiresAt : undefined,
+      expiresAt: terms.keep?.ttlMs === undefined ? scope.expiresAt : undefined,
     };
     return tracked === undefined ? { ...result, version: scope.versionOf(result.version) } : withReads(result, tracked);
   } catch (error) {
     if (!(error instanceof UncopyableError)) throw error;
     advice.uncopyable(key, error);
     currentLoad()?.add(groupKeys(key, groups, loaded.groups));
-    throw new UnshareableResponse('uncopyable', how.request ?? load, (loaded as { readonly value: unknown }).value);
+    throw new UnshareableResponse('uncopyable', terms.request ?? load, (loaded as { readonly value: unknown }).value);
   }
 }
 

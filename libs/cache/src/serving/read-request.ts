@@ -1,6 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
-import type { StoreVerdict } from '../core/coherence-rules.js';
+import type { StoreVerdict } from '../core/coherent-cache.js';
 import type { CacheCounters } from './cache-counters.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
@@ -34,7 +34,7 @@ export interface Served {
 export interface ReadRequest {
   readonly key: CacheKey;
   readonly load: Load<unknown>;
-  readonly how: LookUp;
+  readonly terms: LookUp;
   readonly round: 1 | 2;
   readonly since: number;
   /** How many times this request has waited for a load whose result turned out to be too old for it. */
@@ -57,7 +57,8 @@ export interface ReadRequest {
 export interface LoadOutcome {
   readonly entry: Entry<Payload>;
   readonly verdict: StoreVerdict;
-  readonly overtaken: boolean;
+  /** True if every attempt of the load was invalidated while loading. */
+  readonly isInvalidated: boolean;
   /**
    * The logical arrival time of the caller whose load function ran. It is unique, so it also identifies that caller.
    */

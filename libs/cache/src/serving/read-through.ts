@@ -2,7 +2,6 @@ import { AsyncResource } from 'node:async_hooks';
 
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
-import type { StoreVerdict } from '../core/coherence-rules.js';
 import {
   fill,
   isInChangedGroup,
@@ -16,6 +15,7 @@ import {
   type FillDecision,
   type MissReason,
   type ServeDecision,
+  type StoreVerdict,
 } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
 import { invariant, unreachable } from '../core/invariant.js';
@@ -100,14 +100,15 @@ export class ReadThrough implements Reader {
    * Serves a key from the cache or through `load`. It returns synchronously if it does not have to wait, and rejects if
    * `load` rejects.
    */
-  lookUp(key: StoredKey, load: Load<unknown>, how: LookUp = {}): Served | Promise<Served> {
+  lookUp(key: StoredKey, load: Load<unknown>, given: LookUp = {}): Served | Promise<Served> {
     const { runtime } = this;
-    const since = (runtime.state.rules.countsFromArrival() ? how.since : undefined) ?? arrive(runtime);
+    // A load counts as started when its request arrived, because a guard or a middleware may already have read the data.
+    const since = given.since ?? arrive(runtime);
     // A route's lookup is inside the scope of its own request, which is no load.
-    const outer = how.routeOptions === undefined ? currentLoad() : undefined;
-    outer?.inheritTtl(dependentTtlOf(how));
-    const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
-    const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
+    const outer = given.routeOptions === undefined ? currentLoad() : undefined;
+    outer?.inheritTtl(dependentTtlOf(given));
+    const terms = outer === undefined ? given : { ...given, minimum: outer.minimumFor(runtime, given.minimum) };
+    const request: ReadRequest = { key, load, terms, round: 1, since, staleJoins: 0 };
     const endRead = outer && beginNestedRead(runtime, key);
     const served = runtime.mode.read(request, this);
     if (served instanceof Promise) return this.recordOutcomeOf(key, served, endRead);
@@ -138,7 +139,7 @@ export class ReadThrough implements Reader {
   }
 
   respond(request: ReadRequest): Served | Promise<Served> {
-    const { key, how } = request;
+    const { key, terms } = request;
     const { state, scheduler, counters, config, advice, mode } = this.runtime;
     const now = scheduler.now();
     const { decision, detail } = this.decide(request, now);
@@ -176,7 +177,7 @@ export class ReadThrough implements Reader {
       case 'bypass':
         return this.bypassed(request, detail);
       case 'refuse':
-        if (!config.rejectsExcessLoads || mode.isExemptFromLimit(how.routeOptions ?? key))
+        if (!config.rejectsExcessLoads || mode.isExemptFromLimit(terms.routeOptions ?? key))
           return this.bypassed(request, undefined);
         counters.refused += 1;
         return this.forwarded(
@@ -204,7 +205,7 @@ export class ReadThrough implements Reader {
   /** Runs the request's own load as it would run without the cache, except that `fillTimeoutMs` applies. */
   private bypassed(request: ReadRequest, detail: ForwardDetail): Promise<Served> {
     const { counters, scheduler } = this.runtime;
-    const { since, how } = request;
+    const { since, terms } = request;
     counters[counterOf(detail)] += 1;
     const now = scheduler.now();
     const outcome = this.load(undefined, request).then(
@@ -212,7 +213,7 @@ export class ReadThrough implements Reader {
         entry: {
           ...result,
           groups,
-          scope: how.keep?.scope ?? 'shared',
+          scope: terms.keep?.scope ?? 'shared',
           readAt: now,
           // The entry is not stored, but a calling load inherits its expiry.
           freshUntil: Math.min(scheduler.now() + (result.keep?.ttlMs ?? Infinity), result.expiresAt ?? Infinity),
@@ -220,7 +221,7 @@ export class ReadThrough implements Reader {
           onErrorUntil: now,
         },
         verdict: 'private',
-        overtaken: false,
+        isInvalidated: false,
         since,
         firstReadAt: since,
         isInChangedGroup: false,
@@ -233,19 +234,19 @@ export class ReadThrough implements Reader {
 
   /** Decides how to serve the request. If it bypasses the cache (`pass` or `bypass`), `detail` gives the reason. */
   private decide(request: ReadRequest, now: number): { decision: Decision; detail: ForwardDetail } {
-    const { key, how, since } = request;
+    const { key, terms, since } = request;
     const { state, mode } = this.runtime;
     if (currentWrite(this.runtime) !== undefined || mode.isInWrite())
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
     if (request.isUnconfirmed === true) return { decision: { kind: 'bypass' }, detail: request.detail };
     if (request.isUncacheable === true) return { decision: { kind: 'bypass' }, detail: 'uncacheable' };
-    if ((how.joinsNoLoad === true || !mode.mayJoinLoads()) && state.flights.has(key))
+    if ((terms.joinsNoLoad === true || !mode.mayJoinLoads()) && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
     if (request.staleJoins >= staleJoinsMax)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
     if (mode.isHeldOff(key)) return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
-    const arrival = { since, groups: () => groupKeys(key, how.groups) };
-    const decision = serve(state, key, now, how.minimum, arrival);
+    const arrival = { since, groups: () => groupKeys(key, terms.groups) };
+    const decision = serve(state, key, now, terms.minimum, arrival);
     return { decision, detail: decision.kind === 'pass' && leaseInForce(state.lease, now) ? 'overtaken' : 'lease' };
   }
 
@@ -259,8 +260,7 @@ export class ReadThrough implements Reader {
       { because, collapsed: true, joinedSince: ticket.since },
       request,
     );
-    if (request.round === 2 || joinSuffices(this.runtime.state, served.entry.version, request.how.minimum))
-      return served;
+    if (request.round === 2 || joinSuffices(served.entry.version, request.terms.minimum)) return served;
     return await this.respond({ ...request, earlier: undefined, round: 2 });
   }
 
@@ -274,7 +274,7 @@ export class ReadThrough implements Reader {
     serveHeld: () => Served | Promise<Served>,
   ): Served | Promise<Served> {
     const outcome = this.start(ticket, request);
-    if (request.how.routeOptions === undefined) {
+    if (request.terms.routeOptions === undefined) {
       // The failure has already been counted in `loadErrors`. The next request loads again, or reports the error.
       outcome.catch(() => undefined);
       return serveHeld();
@@ -290,28 +290,28 @@ export class ReadThrough implements Reader {
     forwarding: Forwarding,
     request: ReadRequest,
   ): Promise<Served> {
-    const { key, how, since } = request;
-    const { changes, history, rules } = this.runtime.state;
+    const { key, terms, since } = request;
+    const { changes, history } = this.runtime.state;
     const { anyGroupAt } = changes;
     try {
-      const { entry, verdict, overtaken, ...load } = await pending;
+      const { entry, verdict, isInvalidated, ...load } = await pending;
       if (load.isUncacheable && load.since !== since) return await this.respond({ ...request, isUncacheable: true });
       // A load reports its invalidation groups only when it finishes. If one was invalidated before this caller joined
       // the load, the result is too old for this caller.
-      const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
+      const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt;
       if (load.since < since && (isLate || load.isStaleAfterRetry || outdatedFrom(history, entry.sources) < since))
         return await this.respond({ ...request, earlier: undefined, staleJoins: request.staleJoins + 1 });
       if (forwarding.collapsed && verdict === 'stored') this.runtime.mode.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
       const detail = isUncacheable
         ? 'uncacheable'
-        : (forwarding.detail ?? request.detail ?? (overtaken ? 'overtaken' : undefined));
+        : (forwarding.detail ?? request.detail ?? (isInvalidated ? 'overtaken' : undefined));
       return {
         entry,
         as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
       };
     } catch (failure) {
-      if (failure instanceof Overdue) return await this.respond(failure.retry(this.runtime, request));
+      if (failure instanceof Overdue) return await this.respond(failure.retry(request));
       const { error, scope } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
       if (error instanceof SupersededError) return await this.respond(request);
       const { state, scheduler, counters, mode } = this.runtime;
@@ -325,13 +325,14 @@ export class ReadThrough implements Reader {
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       inheritSources(this.runtime, scope?.sources);
-      currentLoad()?.inheritTtl(dependentTtlOf(how, scope?.inheritedTtlMs));
-      if (how.keep?.ttlMs === undefined) inheritExpiry(this.runtime, scope?.expiresAt ?? Infinity);
+      currentLoad()?.inheritTtl(dependentTtlOf(terms, scope?.inheritedTtlMs));
+      if (terms.keep?.ttlMs === undefined) inheritExpiry(this.runtime, scope?.expiresAt ?? Infinity);
       currentLoad()?.groups.push(...(scope?.groups.filter((name) => typeof name === 'string') ?? []));
       const now = scheduler.now();
       // Without the mode's confirmation, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
-      const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
-      const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
+      const isAllowed = request.isUnconfirmed !== true || (terms.keep?.staleIfErrorMs ?? 0) > 0;
+      const held =
+        isAllowed && terms.mayHide?.(error) === true ? serveOnError(state, key, now, terms.minimum) : undefined;
       if (held === undefined) throw error;
       counters.staleOnError += 1;
       return { entry: held, as: { kind: 'stale-on-error', ttlMs: held.freshUntil - now } };
@@ -394,13 +395,13 @@ export class ReadThrough implements Reader {
   }
 
   private load(ticket: FillTicket | undefined, request: ReadRequest): Promise<PerformedLoad> {
-    const { key, load, how, knownGroups } = request;
+    const { key, load, terms, knownGroups } = request;
     let scope: LoadScope | undefined;
     const started = (given: LoadScope): void => void (scope = given);
     return loadInTime(
       this.runtime,
       ticket,
-      { key, load, how, knownGroups, started },
+      { key, load, terms, knownGroups, started },
       ticket && replacementFor(request),
     ).catch((error: unknown) => Promise.reject(new FailedLoad(error, scope)));
   }
@@ -419,17 +420,17 @@ export class ReadThrough implements Reader {
       return this.start(decision.ticket, { ...request, knownGroups: groups });
     }
     if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
-    if (decision.overtaken) counters.overtaken += 1;
+    if (decision.isInvalidated) counters.overtaken += 1;
     if (!nonStaleVerdicts.has(decision.verdict)) counters.staleFillsPrevented += 1;
     if (decision.epochAhead) this.runtime.onEpochAhead();
-    const { entry, verdict, overtaken, regressed } = decision;
+    const { entry, verdict, isInvalidated, regressed } = decision;
     // Those who wait for the load that has replaced this one now get a hit.
     const successor = ticket.isOverdue === true && verdict === 'stored' ? state.flights.get(ticket.key) : undefined;
     if (successor !== undefined) for (const leave of this.loads.get(successor.id)?.waiters ?? []) leave();
     return {
       entry,
       verdict,
-      overtaken,
+      isInvalidated,
       since: request.since,
       isUncacheable: isUncacheable === true,
       firstReadAt: Math.min(request.since, ...(groupsReadAt?.values() ?? [])),

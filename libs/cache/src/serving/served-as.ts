@@ -1,5 +1,4 @@
-import type { StoreVerdict } from '../core/coherence-rules.js';
-import type { MissReason } from '../core/coherent-cache.js';
+import type { MissReason, StoreVerdict } from '../core/coherent-cache.js';
 
 /** Why a load was not an ordinary miss. */
 export type ForwardDetail =

@@ -27,10 +27,10 @@ export class Overdue {
   ) {}
 
   /** Returns the request for another lookup. It still accepts a result of the overdue load, but not its error. */
-  retry({ state }: CacheRuntime, request: ReadRequest): ReadRequest {
+  retry(request: ReadRequest): ReadRequest {
     const earlier = new Promise<LoadOutcome>((resolve) => {
       const accept = (outcome: LoadOutcome): void => {
-        if (!outcome.isUncacheable && joinSuffices(state, outcome.entry.version, request.how.minimum)) resolve(outcome);
+        if (!outcome.isUncacheable && joinSuffices(outcome.entry.version, request.terms.minimum)) resolve(outcome);
       };
       void request.earlier?.then(resolve);
       this.outcome.then(accept, () => undefined);
@@ -40,8 +40,8 @@ export class Overdue {
 }
 
 /** Returns the result that can replace the request's own load. A route's method must not outlive its interceptors. */
-export function replacementFor({ earlier, how }: ReadRequest): Promise<LoadOutcome> | undefined {
-  return how.routeOptions === undefined ? earlier : undefined;
+export function replacementFor({ earlier, terms }: ReadRequest): Promise<LoadOutcome> | undefined {
+  return terms.routeOptions === undefined ? earlier : undefined;
 }
 
 export function waitForOwn(outcome: Promise<LoadOutcome>, request: ReadRequest): Promise<LoadOutcome> {

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
 
-import { baseOf } from '../core/cache-key.js';
+import { baseOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
@@ -33,25 +33,29 @@ export async function compareWithLoad(
   entry: Entry<Payload>,
   request: ReadRequest,
 ): Promise<Comparison> {
-  const { key, how } = request;
+  const { key } = request;
   const { fillTimeoutMs } = runtime.config;
   const signal = fillTimeoutMs === undefined ? new AbortController().signal : AbortSignal.timeout(fillTimeoutMs);
   const comparison = await performLoad(runtime, request, signal).then(
     (fresh) => compareWithFresh(runtime, entry, fresh),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);
-      // An exception filter may turn an error without a status into a 4xx, and a handler may have sent a redirect
-      // itself. Neither proves a difference, but the next request must run the handler.
-      const isInDoubt =
-        error instanceof UnshareableResponse
-          ? error.because === 'ended'
-          : statusOf(error) === undefined && (how.keep?.staleIfErrorMs ?? 0) === 0;
-      if (isInDoubt && heldUnder(runtime.state, key) === entry) remove(runtime.state, key);
+      if (needsHandlerNext(error, request) && heldUnder(runtime.state, key) === entry) remove(runtime.state, key);
       return compareWithError(error);
     },
   );
   runtime.counters.verified += 1;
   return comparison;
+}
+
+/** Whether the error of a reload leaves the entry in doubt, so that the next request must run the handler. */
+function needsHandlerNext(error: unknown, { terms }: ReadRequest): boolean {
+  // A handler that ended the response itself may have sent a redirect.
+  if (error instanceof UnshareableResponse) return error.because === 'ended';
+  // The entry is meant to be served while its load fails.
+  if ((terms.keep?.staleIfErrorMs ?? 0) > 0) return false;
+  // An exception filter may turn an error without a status into a 4xx.
+  return statusOf(error) === undefined;
 }
 
 /**
@@ -73,28 +77,30 @@ function compareWithFresh(
  * `onMismatch` throws.
  */
 export async function verify(runtime: CacheRuntime, entry: Entry<Payload>, request: ReadRequest): Promise<void> {
-  const { config, state, counters, scheduler } = runtime;
-  const { key } = request;
   const comparison = await compareWithLoad(runtime, entry, request);
   if (comparison.kind !== 'different') return;
-  const { path } = comparison;
-  const report = (): void => {
-    if (heldUnder(state, key) !== entry || !leaseInForce(state.lease, scheduler.now())) return;
-    remove(state, key);
-    counters.mismatches += 1;
-    logger.error(
-      `The cached value of ${JSON.stringify(baseOf(key))} differs from a fresh load${path === '' ? '' : ` at ${path}`}, although nothing was invalidated. ` +
-        'Either a write does not invalidate this key, or the value depends on something outside the key, such as the caller, or it changes by itself, as a timestamp does. The entry was removed',
-    );
-    config.onMismatch?.({ key: baseOf(key), path });
-  };
-  if (!runtime.mode.hasOtherWriters && runtime.writesInFlight === 0) return report();
-  const reportLater = (): void => {
+  const report = (): void => reportMismatch(runtime, entry, request.key, comparison.path);
+  const mayBeInvalidatedSoon = runtime.mode.hasOtherWriters || runtime.writesInFlight > 0;
+  if (!mayBeInvalidatedSoon) return report();
+  setTimeout(() => {
     try {
       report();
     } catch (error) {
       logger.error(`onMismatch failed: ${String(error)}`);
     }
-  };
-  setTimeout(reportLater, invalidationMsMax).unref();
+  }, invalidationMsMax).unref();
+}
+
+/** Removes and reports an entry that differs from a fresh load at `path`, unless it can no longer be served anyway. */
+function reportMismatch(runtime: CacheRuntime, entry: Entry<Payload>, key: CacheKey, path: string): void {
+  const { config, state, counters, scheduler } = runtime;
+  const isStillServed = heldUnder(state, key) === entry && leaseInForce(state.lease, scheduler.now());
+  if (!isStillServed) return;
+  remove(state, key);
+  counters.mismatches += 1;
+  logger.error(
+    `The cached value of ${JSON.stringify(baseOf(key))} differs from a fresh load${path === '' ? '' : ` at ${path}`}, although nothing was invalidated. ` +
+      'Either a write does not invalidate this key, or the value depends on something outside the key, such as the caller, or it changes by itself, as a timestamp does. The entry was removed',
+  );
+  config.onMismatch?.({ key: baseOf(key), path });
 }

@@ -3,8 +3,6 @@ import type { HttpAdapterHost } from '@nestjs/core';
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { HttpResponse, HttpCall, HttpCaller } from '../calls/http-caller.js';
 import type { Scheduler } from '../calls/scheduler.js';
-import { type CoherenceRules, coherenceRules } from '../core/coherence-rules.js';
-import { ownerRules, type OwnerRules } from '../core/owner-rules.js';
 import { InvalidationController } from '../invalidation/invalidation.controller.js';
 import { LeaseRenewer } from '../lease/lease-renewer.js';
 import { chooseMode } from '../module/choose-mode.js';
@@ -32,15 +30,13 @@ interface Reachable {
  * Creates the real publisher and controller of the service that owns the data and sends invalidations, on a network
  * that the test provides.
  *
- * In `ports`, `callerOf` creates the client for the subscriber with a given ID, and `rules` replaces rules of the
- * protocol for model checks.
+ * In `ports`, `callerOf` creates the client for the subscriber with a given ID.
  */
 export function createPublisherInMemory(
   options: Omit<CachePublisherOptions, 'auth' | 'metrics'>,
   ports: {
     readonly scheduler: Scheduler;
     readonly callerOf: (subscriberId: string) => HttpCaller;
-    readonly rules?: Partial<OwnerRules> | undefined;
   },
 ): { readonly publisher: CachePublisher } & Reachable {
   const config = parsePublisherOptions({ ...options, auth: 'none', callbackHosts: 'any', metrics: false });
@@ -54,7 +50,6 @@ export function createPublisherInMemory(
     scheduler: ports.scheduler,
     calls,
     counters: createPublisherCounters(false),
-    rules: { ...ownerRules, ...ports.rules },
   });
   const controller = new SubscribersController(publisher, config);
   const endpoint: Endpoint = (call) =>
@@ -71,20 +66,17 @@ export function createPublisherInMemory(
 /**
  * Creates the real cache and lease renewer of a service that caches another service's data, on a network that the test
  * provides. Its endpoint is the real handler of invalidation (DELETE) requests.
- *
- * In `ports`, `rules` replaces rules of the protocol for model checks.
  */
 export function createSubscriberInMemory(
   options: Omit<CoherentCacheOptions, 'auth' | 'metrics' | 'origin' | 'callbackUrl'>,
   ports: {
     readonly scheduler: Scheduler;
     readonly owner: HttpCaller;
-    readonly rules?: Partial<CoherenceRules> | undefined;
   },
 ): { readonly cache: CoherentCache; readonly lease: LeaseRenewer } & Reachable {
   const addresses = { origin: { url: 'http://127.0.0.1:9', receiver: 'owner' }, callbackUrl: 'http://127.0.0.1:9' };
   const config = parseCacheOptions({ ...options, ...addresses, auth: 'none', metrics: false });
-  const store = createStore(config, ports.scheduler, { ...coherenceRules, ...ports.rules });
+  const store = createStore(config, ports.scheduler);
   const cache = new CoherentCache(createRuntime(store, chooseMode(store)));
   const endpoint: Endpoint = (call) => {
     const headers: Record<string, string> = {};

@@ -1,7 +1,6 @@
 import { cacheGroup, type CacheKey } from '../../src/core/cache-key.js';
 import { beginSession, takeGrant, applyLeaseResponse } from '../../src/core/cache-session.js';
 import { createCache, heldUnder, type CoherentCacheState, type Entry } from '../../src/core/cache-state.js';
-import type { CoherenceRules } from '../../src/core/coherence-rules.js';
 import {
   failFill,
   fill,
@@ -100,8 +99,8 @@ export class CacheModelCheck {
   private now = 0;
   private sessions = 0;
 
-  constructor(rules: CoherenceRules) {
-    this.cache = createCache<number>(limits, rules);
+  constructor() {
+    this.cache = createCache<number>(limits);
     this.register();
   }
 
@@ -245,7 +244,7 @@ export class CacheModelCheck {
     if (decision.kind === 'repeat') return this.wait(decision.ticket, ...load.waiting);
     const change = load.read?.change ?? 0;
     for (const reader of load.waiting) {
-      if (reader.joined && !joinSuffices(this.cache, decision.entry.version, reader.minimum))
+      if (reader.joined && !joinSuffices(decision.entry.version, reader.minimum))
         this.requestKey(key, { ...reader, joined: false });
       else
         must(
@@ -281,7 +280,7 @@ export class CacheModelCheck {
   }
 
   private renewLease(session: string): string {
-    const times = { sentAt: this.now, receivedAt: this.now, leaseMs };
+    const times = { sentAt: this.now, leaseMs };
     return applyLeaseResponse(this.cache, { session, ...this.naive.version(), ...times, invalidations: [] }).kind;
   }
 

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/testing/simulation/prng.js';
+import { Prng } from '../../src/testing/prng.js';
 import type { Blueprint, Route } from './application.js';
 import type { Visit } from './browser.js';
 import { modes, type OpenSource } from './modes.js';

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/testing/simulation/prng.js';
+import { Prng } from '../../src/testing/prng.js';
 import { combinationsOf, mustLoad, namesOf, type Combination } from './combinations.js';
 import { hasLease, platforms, until, withInstances, type Instance, type Platform } from './deployment.js';
 import { modes, neverMs, type Mode } from './modes.js';

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/testing/simulation/prng.js';
+import { Prng } from '../../src/testing/prng.js';
 import { keyOf, startApplication, type Blueprint, type Route } from '../differential/application.js';
 import { withoutCache, type Source } from '../differential/modes.js';
 import { scenariosFor, stepsFor } from '../differential/scenarios.js';

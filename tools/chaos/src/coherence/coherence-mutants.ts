@@ -17,7 +17,7 @@ export const coherenceMutants = mutantsIn(
       name: 'lease',
       description: 'A frontend serves cached entries without checking its lease.',
       rule: 'A cache serves its entries only while it has a lease.',
-      edits: [['cache/dist/core/coherence-rules.js', 'mayServe: leaseInForce,', 'mayServe: () => true,']],
+      edits: [['cache/dist/core/look-up.js', 'leaseInForce(cache.lease, now)', 'true']],
     },
     {
       name: 'wait',

@@ -56,11 +56,17 @@ export async function defineSchedules(command: Command, { name, mutants }: Campa
     if (without !== undefined && plantedMutant() === undefined) return runAgainWith(without);
     const variant = Object.keys(variants).find((flag) => command.getOptionValue(flag) === true) ?? without?.where;
     const options = { ...given, campaign: name, variant };
-    const held = await (given.replay === undefined ? runSchedules(simulation, options) : replay(given.replay, options));
-    if (without !== undefined)
-      console.error(`${without.name}: ${held ? 'NOT FOUND' : 'found'}. ${without.description}`);
-    process.exitCode = held === (without === undefined) ? 0 : 1;
+    const run = given.replay === undefined ? runSchedules(simulation, options) : replay(given.replay, options);
+    const guaranteesHeld = await run;
+    if (without === undefined) process.exitCode = guaranteesHeld ? 0 : 1;
+    else reportPlantedBug(without, { isFound: !guaranteesHeld });
   });
+}
+
+/** A run with a planted bug succeeds if it finds that bug. */
+function reportPlantedBug({ name, description }: Mutant, { isFound }: { readonly isFound: boolean }): void {
+  console.error(`${name}: ${isFound ? 'found' : 'NOT FOUND'}. ${description}`);
+  process.exitCode = isFound ? 0 : 1;
 }
 
 /** Runs the same command in a new process, because a bug can only be planted while the code is loaded. */

@@ -6,11 +6,12 @@ import { manners, readPaths, toys, writePaths, type InstancesPlan, type Step } f
 /** A random number between this and 1 selects a fault. */
 const faultsFrom = 0.65;
 
-/** @param variant `interleaved`, `slow`, `nested`, or the name of a scripted opening to use as the whole plan */
+/** @param variant `interleaved`, `slow`, `nested`, `pages`, or the name of a scripted opening to use as the whole plan */
 export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
   if (variant === 'nested') return generateNestedPlan(seed);
+  if (variant === 'pages') return generatePagesPlan(seed);
   const named = { ...openings, ...nestedLoadOpenings }[variant ?? ''];
   if (named !== undefined) return { seed, isInterleaved, ...named(random) };
   const opening = random.chance(0.3) ? random.pick(Object.values(openings))(random) : undefined;
@@ -70,6 +71,20 @@ function generateNestedPlan(seed: number): InstancesPlan {
   ]);
   const opening = random.chance(0.3) ? random.pick(Object.values(nestedLoadOpenings))(random).steps : [];
   return { seed, isInterleaved, instances, steps: [...opening, ...steps] };
+}
+
+/** Lets writes to a group race with requests that read before their load, and declare the group only at its end. */
+function generatePagesPlan(seed: number): InstancesPlan {
+  const random = new Prng(seed);
+  const someMs = () => random.pick([0, 0, 50, 400]);
+  const common = () => ({ at: random.integer(0, 1), toy: 'tux' }) as const;
+  const steps = Array.from({ length: 30 }).flatMap((): Step[] => [
+    random.chance(0.3)
+      ? { kind: 'change', ...common(), manner: 'plain', names: 'group', lastsMs: 0 }
+      : { kind: 'page', ...common(), guardMs: someMs(), lastsMs: someMs() },
+    { kind: 'wait', ms: random.integer(0, 150) },
+  ]);
+  return { seed, isInterleaved: false, instances: ['serves', 'serves'], steps };
 }
 
 function generateRelease(random: Prng): Step {

@@ -22,6 +22,12 @@ describe('the caches of several application instances, simulated in virtual time
     expect(totals['stock writes']).toBeGreaterThan(0);
   });
 
+  it('violate no guarantee if requests read before their loads, which declare their groups late', async () => {
+    const { failures } = await runSeeds(simulation, { first: 1, count: 40, repeatEvery: 40, variant: 'pages' });
+
+    expect(failures).toEqual([]);
+  });
+
   it.each(Object.keys(nestedLoadOpenings))('violate no guarantee in the scenario "%s"', async (variant) => {
     expect((await simulation.run(simulation.generate(1, variant))).breach).toBeUndefined();
   });

@@ -1,6 +1,6 @@
 import { mutantsIn } from '../mutants/mutant.js';
 
-/** The bugs in the rules for nested loads. */
+/** The bugs in the rules for nested loads, and for reads that precede a load. */
 export const nestedLoadMutants = mutantsIn(
   'libs/cache/dist',
   { source: 'docs/internals/protocols.md#several-instances', breaks: 'Acknowledged' },
@@ -66,6 +66,27 @@ export const nestedLoadMutants = mutantsIn(
       description: 'An entry that was built during the hold-off of an inner key is stored.',
       rule: 'A hold-off also applies to the loads that read its key.',
       edits: [['serving/nested-reads.js', 'runtime.mode.isHeldOff(key)', 'false']],
+    },
+    {
+      name: 'counts-from-look-up',
+      where: 'pages',
+      description: 'A load stores data that a guard read before a write.',
+      rule: 'A load counts as started when its request arrived.',
+      edits: [['serving/read-through.js', 'given.since ?? arrive(runtime)', 'arrive(runtime)']],
+    },
+    {
+      name: 'stores-outdated-group',
+      where: 'pages',
+      description: 'A load is stored although one of its groups was invalidated while it ran.',
+      rule: 'A completed load is checked for invalidations of its groups.',
+      edits: [['core/coherent-cache.js', 'if (since === undefined)', 'if (true)']],
+    },
+    {
+      name: 'joins-outdated-group',
+      where: 'pages',
+      description: 'A caller shares a load that began before one of its groups was invalidated.',
+      rule: 'A caller loads again if it joined a load after a group of that load was invalidated.',
+      edits: [['serving/read-through.js', 'load.isInChangedGroup && anyGroupAt > load.firstReadAt', 'false']],
     },
   ],
 );

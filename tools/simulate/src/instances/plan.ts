@@ -60,6 +60,17 @@ export interface RestockStep {
   readonly readsAfter: readonly ReadPath[];
 }
 
+/** Reads a toy's page on one instance. Only a write that names the toy's group invalidates it. */
+export interface PageStep {
+  readonly kind: 'page';
+  readonly at: number;
+  readonly toy: Toy;
+  /** The time between a guard's read of the price and the lookup. */
+  readonly guardMs: number;
+  /** How long the load takes. It declares the page's group only then. */
+  readonly lastsMs: number;
+}
+
 export interface Slowness {
   /** The duration of a commit on the election's server. A proof of leadership takes up to two of them. */
   readonly commitMs: number;
@@ -72,6 +83,7 @@ export type Step =
   | ChangeStep
   | CountStep
   | RestockStep
+  | PageStep
   | { readonly kind: 'read'; readonly toy: Toy }
   /** Reads the toy's offer, an entry derived from its price, several times on every instance within a few ms. */
   | { readonly kind: 'browse'; readonly toy: Toy }

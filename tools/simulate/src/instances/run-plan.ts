@@ -62,6 +62,8 @@ async function take(step: Step, fleet: Fleet, shoppers: Shoppers, clerks: Clerks
       return clerks.restock(member, step);
     case 'read':
       return shoppers.readEverywhere(step.toy);
+    case 'page':
+      return shoppers.readPage(member, step);
     case 'browse':
       return shoppers.browse(step.toy);
     case 'wait':

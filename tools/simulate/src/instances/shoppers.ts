@@ -1,7 +1,8 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { CoherentCache } from '@quorumkit/cache';
+import { arrive } from '@quorumkit/cache/internal/testing';
 import type { Fleet, Member } from './fleet.js';
-import { changeMs, type ChangeStep, type Toy } from './plan.js';
+import { changeMs, type ChangeStep, type PageStep, type Toy } from './plan.js';
 import { Prices } from './prices.js';
 
 const leaseMs = 2_000;
@@ -46,6 +47,22 @@ export class Shoppers {
       world.schedule(world.now + afterMs, 'read', () => {
         for (const member of members) this.on(member, (cache) => this.readOffer(member, cache, toy));
       });
+  }
+
+  readPage(member: Member, { toy, guardMs, lastsMs }: PageStep): void {
+    const sleep = (ms: number) => new Promise<void>((resolve) => member.process.after(ms, resolve));
+    this.on(member, async (cache) => {
+      const check = this.prices.readStarted(toy, `the page of ${member.process.name}`);
+      const since = arrive(cache.runtime);
+      const price = this.prices.committed[toy];
+      await sleep(guardMs);
+      const load = async () => {
+        await sleep(lastsMs);
+        cache.dependsOn(toy);
+        return price;
+      };
+      check(await cache.wrap(`pages/${toy}`, load, { since }));
+    });
   }
 
   change(member: Member, step: ChangeStep): void {

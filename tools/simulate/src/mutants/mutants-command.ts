@@ -35,18 +35,13 @@ export function mutantsCommands(campaigns: readonly Campaign[]): readonly Comman
       .description('Short for: mutants orders')
       .action((options: MutantsOptions) => test(['orders'], options)),
     withOptions('cache-mutants', 400)
-      .description('Short for: mutants cache, or mutants cache-modules')
-      .argument('[what]', 'a number of schedules, or "modules"')
+      .description('Short for: mutants cache, followed by a control run')
+      .argument('[schedules]', 'as --schedules', wholeNumber)
       .argument('[text]', 'as --only')
-      .action((what: string | undefined, text: string | undefined, options: MutantsOptions) => {
-        const only = text ?? options.only;
-        if (what === 'modules') return test(['cache-modules'], { ...options, only });
-        const schedules = Number(what ?? options.schedules);
-        if (Number.isSafeInteger(schedules) && schedules > 0)
-          return test(['cache'], { ...options, only, schedules }).then(() =>
-            checkUnchangedCache({ ...options, schedules }),
-          );
-        throw new UsageError(`"modules" or a number of schedules from 1 is needed, got ${what}. Nothing was run.`);
+      .action(async (schedules: number | undefined, text: string | undefined, given: MutantsOptions) => {
+        const options = { ...given, schedules: schedules ?? given.schedules, only: text ?? given.only };
+        await test(['cache'], options);
+        await checkUnchangedCache(options);
       }),
   ];
 }
@@ -92,7 +87,7 @@ async function runMutants(targets: readonly Target[], options: MutantsOptions): 
   if (caught === targets.length) process.exitCode = 0;
 }
 
-/** The control run: without a mutant, the cache must pass both of its simulations with the same seeds. */
+/** The control run: without a mutant, the cache must pass both variants of its simulation with the same seeds. */
 async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
   for (const variant of options.control ? ['store', 'ledger'] : []) {
     const range = { first: options.seed, count: options.schedules, repeatEvery: Infinity, variant };

@@ -206,7 +206,7 @@ export const lecture: readonly Subject[] = [
   },
   {
     title: 'The coherent cache',
-    campaigns: ['cache-modules', 'cache'],
+    campaigns: ['cache'],
     world: async () => (await import('./small-cache.js')).smallCache,
     leftOut: () => 'The heartbeats that renew the lease are not shown.',
     chapters: cache,

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
-import { RealStore } from '@toystore/simulate/cache/modules/real-store';
-import { type Step, take } from '@toystore/simulate/cache/modules/step';
+import { RealStore } from '@toystore/simulate/cache/real-store';
+import { type Step, take } from '@toystore/simulate/cache/step';
 import type { SmallWorld } from './small-world.js';
 
 const frontend = 'f1';

@@ -1,6 +1,5 @@
 import type { CacheKey } from '../../core/cache-key.js';
 import { openLedger, type LedgerLimits, type SubscriberLedger } from '../../core/ledger-state.js';
-import type { OwnerRules } from '../../core/owner-rules.js';
 import { formatSession, type Session } from '../../core/session.js';
 import {
   acknowledge,
@@ -16,9 +15,9 @@ import {
   unsubscribe,
   type Delivery,
 } from '../../core/subscriber-ledger.js';
-import type { Prng } from '../simulation/prng.js';
-import { responseLabel, requestLabel, type Witness, witnessed } from '../simulation/witness.js';
+import type { Prng } from '../prng.js';
 import { ModelledCache } from './modelled-cache.js';
+import { responseLabel, requestLabel, type Witness, witnessed } from './witness.js';
 
 export const keys: readonly CacheKey[] = ['p/1', 'p/2', 'p/3', 'p/4'];
 const limits: LedgerLimits = { leaseMs: 60, renewGuardMs: 15, subscribersMax: 3, pendingKeysMax: 2 };
@@ -37,7 +36,7 @@ interface Change {
  */
 export class LedgerViolation extends Error {
   constructor(
-    readonly promise: 'S2 acknowledged order' | 'order wait' | 'bounds' | 'sessions',
+    readonly promise: 'Fresh Reads' | 'Bounded Wait' | 'Bounds' | 'One Session',
     detail: string,
   ) {
     super(detail);
@@ -65,12 +64,11 @@ export class LedgerModelCheck {
 
   constructor(
     private readonly random: Prng,
-    private readonly rules: OwnerRules,
     private readonly witness?: Witness,
   ) {
     if (witness !== undefined) witness.now = () => this.now;
     witness?.declare('catalog', ['owner']);
-    this.ledger = openLedger(limits, { epoch: 1, graceEndsAt: 0 }, rules);
+    this.ledger = openLedger(limits, { epoch: 1, graceEndsAt: 0 });
     for (const id of ['a', 'b', 'c', 'd']) this.startProcess(id);
   }
 
@@ -100,7 +98,7 @@ export class LedgerModelCheck {
     this.settle();
     this.check();
     if (this.ledger.blockers.size > 0)
-      throw new LedgerViolation('bounds', `${this.ledger.blockers.size} never released`);
+      throw new LedgerViolation('Bounds', `${this.ledger.blockers.size} never released`);
   }
 
   private change(): void {
@@ -172,7 +170,7 @@ export class LedgerModelCheck {
   private restartOwner(): void {
     this.epoch += 1;
     this.witness?.note(`The owner begins epoch ${this.epoch}.`, 'owner');
-    const next = openLedger(limits, { epoch: this.epoch, graceEndsAt: lastLeaseEnd(this.ledger) }, this.rules);
+    const next = openLedger(limits, { epoch: this.epoch, graceEndsAt: lastLeaseEnd(this.ledger) });
     adoptWaiting(next, this.ledger);
     this.ledger = next;
     for (const change of this.changes.values()) change.releaseBy = Math.max(change.releaseBy, next.graceEndsAt);
@@ -183,7 +181,7 @@ export class LedgerModelCheck {
     for (const mutation of takeReleased(this.ledger, this.now)) {
       const change = this.changes.get(mutation);
       if (change === undefined) continue;
-      if (change.released) throw new LedgerViolation('bounds', `change ${mutation} was released twice`);
+      if (change.released) throw new LedgerViolation('Bounds', `change ${mutation} was released twice`);
       change.released = true;
       this.witness?.note(`Change ${mutation} of ${change.keys.join(', ')} is acknowledged.`, 'owner');
       for (const key of change.keys)
@@ -204,7 +202,7 @@ export class LedgerModelCheck {
         const addressee = delivery.subscriber.session;
         const hasEnded = session.instance === addressee.instance && session.ordinal > addressee.ordinal;
         if (hasEnded && ledger.sessions.has(delivery.session))
-          throw new LedgerViolation('sessions', `${delivery.session} is known after ${responder} responded for it`);
+          throw new LedgerViolation('One Session', `${delivery.session} is known after ${responder} responded for it`);
       });
     });
     this.later(() => {
@@ -241,13 +239,13 @@ export class LedgerModelCheck {
       for (const [key, sequence] of cache.held) {
         const owed = this.acknowledged.get(key) ?? 0;
         if (sequence < owed)
-          throw new LedgerViolation('S2 acknowledged order', `${cache.id} serves ${key} of ${sequence} after ${owed}`);
+          throw new LedgerViolation('Fresh Reads', `${cache.id} serves ${key} of ${sequence} after ${owed}`);
       }
       cache.load(keys, this.sequence);
     }
     for (const [mutation, { released, releaseBy }] of this.changes) {
       if (!released && this.now >= releaseBy)
-        throw new LedgerViolation('order wait', `change ${mutation} waits at ${this.now}, promised by ${releaseBy}`);
+        throw new LedgerViolation('Bounded Wait', `change ${mutation} waits at ${this.now}, promised by ${releaseBy}`);
       if (released) this.changes.delete(mutation);
     }
     this.checkSessions();
@@ -255,12 +253,12 @@ export class LedgerModelCheck {
 
   private checkSessions(): void {
     const { sessions } = this.ledger;
-    if (sessions.size > limits.subscribersMax) throw new LedgerViolation('bounds', `${sessions.size} sessions`);
+    if (sessions.size > limits.subscribersMax) throw new LedgerViolation('Bounds', `${sessions.size} sessions`);
     const instances = new Set<string>();
     for (const { name, facts, pending } of sessions.values()) {
-      if (pending.size > limits.pendingKeysMax) throw new LedgerViolation('bounds', `${pending.size} keys outstanding`);
+      if (pending.size > limits.pendingKeysMax) throw new LedgerViolation('Bounds', `${pending.size} keys outstanding`);
       if (instances.has(facts.session.instance))
-        throw new LedgerViolation('sessions', `${name} is known alongside another session of its instance`);
+        throw new LedgerViolation('One Session', `${name} is known alongside another session of its instance`);
       instances.add(facts.session.instance);
     }
   }
@@ -269,7 +267,7 @@ export class LedgerModelCheck {
   private checkEarlierGone({ instance, ordinal }: Session): void {
     for (const { name, facts } of this.ledger.sessions.values()) {
       if (facts.session.instance === instance && facts.session.ordinal < ordinal)
-        throw new LedgerViolation('sessions', `${name} is known after its process showed session ${ordinal}`);
+        throw new LedgerViolation('One Session', `${name} is known after its process showed session ${ordinal}`);
     }
   }
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { ownerRules } from '../../core/owner-rules.js';
 import { walkLedger } from './walk-ledger.js';
 
 const onlySeed = process.env['CACHE_LEDGER_SEED'];
@@ -10,31 +9,12 @@ describe('SubscriberLedger (tracks which caches a write must wait for), model-ch
   it(`upholds every coherence guarantee in ${onlySeed === undefined ? `${seedCount} walks` : `the walk of seed ${onlySeed}`}`, () => {
     const seeds =
       onlySeed === undefined ? Array.from({ length: seedCount }, (_, index) => index + 1) : [Number(onlySeed)];
+    const replayOf = (seed: number): string =>
+      `CACHE_LEDGER_SEED=${seed} npx jest libs/cache/src/testing/ledger-model/ledger-model.spec.ts`;
 
     for (const seed of seeds) {
-      const broken = walkLedger(seed, ownerRules);
-      if (broken !== undefined)
-        throw new Error(
-          `${broken.promise}, ${broken.detail}\nReplay: CACHE_LEDGER_SEED=${seed} npx jest libs/cache/src/testing/ledger-model/ledger-model.spec.ts`,
-        );
+      const broken = walkLedger(seed);
+      expect(broken && { ...broken, replay: replayOf(seed) }).toBeUndefined();
     }
   }, 300_000);
-
-  it('produces the same random walk for the same seed', () => {
-    const faulty = { ...ownerRules, mustWaitFor: () => false };
-
-    expect(walkLedger(3, faulty)).toEqual(walkLedger(3, faulty));
-  });
-
-  it.each([
-    { rule: 'how long mutations wait for a lease', change: { mustWaitFor: () => false } },
-    { rule: 'the grace period', change: { graceHolds: () => false } },
-    { rule: 'what an acknowledgement covers', change: { covers: () => true } },
-    { rule: 'ending a session that missed an invalidation', change: { forgetsWhoMissed: () => false } },
-    { rule: 'renewGuardMs', change: { mayRenew: () => true } },
-  ])('fails the model check when one of its safety rules is deliberately disabled: $rule', ({ change }) => {
-    const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
-
-    expect(seeds.some((seed) => walkLedger(seed, { ...ownerRules, ...change }) !== undefined)).toBe(true);
-  });
 });

@@ -1,7 +1,6 @@
-import type { OwnerRules } from '../../core/owner-rules.js';
-import { Prng } from '../simulation/prng.js';
-import type { Witness } from '../simulation/witness.js';
+import { Prng } from '../prng.js';
 import { LedgerModelCheck, LedgerViolation } from './ledger-model-check.js';
+import type { Witness } from './witness.js';
 
 const stepsOfWalk = 400;
 
@@ -11,10 +10,9 @@ const stepsOfWalk = 400;
  */
 export function walkLedger(
   seed: number,
-  rules: OwnerRules,
   witness?: Witness,
 ): { readonly promise: string; readonly detail: string } | undefined {
-  const check = new LedgerModelCheck(new Prng(seed), rules, witness);
+  const check = new LedgerModelCheck(new Prng(seed), witness);
   let step = 0;
   try {
     for (step = 1; step <= stepsOfWalk; step += 1) check.step();

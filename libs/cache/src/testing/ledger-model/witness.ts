@@ -9,13 +9,8 @@ export interface MessageLabel {
 export interface Witness {
   now: () => number;
   declare(kind: 'catalog' | 'frontend', names: readonly string[]): void;
-  /** Registers a callback that reports the simulation's state. The recorder calls it whenever it needs that state. */
-  watch(sample: () => void): void;
   /** Records that a message was sent, and returns the function to call when the message arrives. */
   send(from: string, to: string, label: MessageLabel): () => void;
-  process(node: string, state: 'running' | 'paused' | 'dead'): void;
-  links<Name extends string>(names: readonly Name[], isCut: (from: Name, to: Name) => boolean): void;
-  value(held: { node: string; topic: 'cache'; key: string; value: string | null }): void;
   note(text: string, node?: string): void;
 }
 

@@ -6,7 +6,7 @@ import {
   type Scheduler,
   settled,
 } from '@quorumkit/cache/internal/testing';
-import type { Recorder } from '../../recording/recorder.js';
+import type { Recorder } from '../recording/recorder.js';
 
 const messagesMax = 200;
 const roundsOfCalmMax = 40;
@@ -32,6 +32,14 @@ interface Message extends Traffic {
   readonly arrive: () => void;
 }
 
+interface CallerParts {
+  readonly clock: Scheduler;
+  /** Returns the receiver's request handler, or undefined while the receiver is down. */
+  readonly endpointOf: () => Endpoint | undefined;
+  /** Receives a response whose call has already ended. */
+  readonly onLateResponse?: (call: HttpCall, response: HttpResponse, sentAt: number) => unknown;
+}
+
 /** A simulated network that holds each message until a test step delivers, drops or duplicates it. */
 export class PooledNetwork {
   private messages: Message[] = [];
@@ -39,7 +47,8 @@ export class PooledNetwork {
   private readonly hindered = new Map<string, Hindrance>();
 
   constructor(
-    private readonly scheduler: Scheduler,
+    /** A message for a paused process stays in the pool. */
+    private readonly isPaused: (name: string) => boolean,
     private readonly recorder?: Recorder,
   ) {}
 
@@ -52,13 +61,17 @@ export class PooledNetwork {
     if (this.messages.length > messagesMax) this.messages.shift();
   }
 
-  /** @param endpointOf - Returns the receiver's request handler, or undefined while the receiver is down. */
-  callerTo(from: string, to: string, endpointOf: () => Endpoint | undefined): HttpCaller {
+  callerTo(from: string, to: string, { clock, endpointOf, onLateResponse }: CallerParts): HttpCaller {
     return {
       call: (call: HttpCall) =>
         new Promise<HttpResponse>((resolve, reject) => {
           const what = kindOf(call);
-          this.scheduler.after(call.timeoutMs, () => reject(new Error(`${call.method} ${call.path} timed out`)));
+          const sentAt = clock.now();
+          let hasEnded = false;
+          clock.after(call.timeoutMs, () => {
+            hasEnded = true;
+            reject(new Error(`${call.method} ${call.path} timed out`));
+          });
           const onResponse = (response: HttpResponse): void =>
             this.send({
               from: to,
@@ -66,7 +79,11 @@ export class PooledNetwork {
               what,
               leg: 'answer',
               text: response.status < 300 ? 'Done' : `Refused (${response.status})`,
-              arrive: () => resolve(response),
+              arrive: () => {
+                if (hasEnded) onLateResponse?.(call, response, sentAt);
+                hasEnded = true;
+                resolve(response);
+              },
             });
           const arrive = (): void => {
             const response = endpointOf()?.(call);
@@ -81,13 +98,13 @@ export class PooledNetwork {
   /** @param options.of - Selects only among the messages of this kind and direction, including any held back. */
   deliver(which: number, { stays = false, of }: { readonly stays?: boolean; readonly of?: Traffic } = {}): void {
     const candidates = this.candidates(of);
-    const message = candidates[which % candidates.length];
+    const message = candidates.at(which % candidates.length);
     if (message !== undefined) this.hand(message, stays);
   }
 
   lose(which: number, of?: Traffic): void {
     const candidates = this.candidates(of);
-    const message = candidates[which % candidates.length];
+    const message = candidates.at(which % candidates.length);
     if (message !== undefined) this.messages.splice(this.messages.indexOf(message), 1);
   }
 
@@ -130,8 +147,9 @@ export class PooledNetwork {
   }
 
   private candidates(of?: Traffic): readonly Message[] {
-    if (of === undefined) return this.messages.filter((message) => this.hindranceOf(message) !== 'held');
-    return this.messages.filter(({ what, leg }) => what === of.what && leg === of.leg);
+    const receivable = this.messages.filter(({ to }) => !this.isPaused(to));
+    if (of === undefined) return receivable.filter((message) => this.hindranceOf(message) !== 'held');
+    return receivable.filter(({ what, leg }) => what === of.what && leg === of.leg);
   }
 
   private hindranceOf({ from, to, what, leg }: Message): Hindrance | undefined {

@@ -1,16 +1,18 @@
 import { settled } from '@quorumkit/cache/internal/testing';
+import type { Reader } from './frontend.js';
 import type { Hindrance, Traffic } from './pooled-network.js';
-import type { RealStore } from './real-store.js';
+import type { RealStore, Sale } from './real-store.js';
 
 export type Step =
-  | { readonly kind: 'get'; readonly frontend: string; readonly name: string; readonly asBuyer: boolean }
   | {
-      readonly kind: 'sell';
-      readonly names: readonly string[];
-      readonly mode: 'strict' | 'background';
-      readonly present: boolean;
+      readonly kind: 'get';
+      readonly frontend: string;
+      readonly name: string;
+      readonly asBuyer: boolean;
+      readonly reader?: Reader;
     }
-  /** `which` is an index into the pending messages, modulo their number. */
+  | ({ readonly kind: 'sell' } & Sale)
+  /** `which` is an index into the pending messages, modulo their number. The newest has the index -1. */
   | { readonly kind: 'deliver' | 'duplicate' | 'drop'; readonly which: number; readonly of?: Traffic }
   | { readonly kind: 'calm' }
   /** Advances the clock. Timers fire and send messages, but no message is delivered. */
@@ -19,6 +21,8 @@ export type Step =
   | { readonly kind: 'pass'; readonly ms: number }
   | { readonly kind: 'cut'; readonly frontend: string; readonly direction: 'to' | 'from' | 'both' }
   | { readonly kind: 'hinder'; readonly frontend: string; readonly traffic: Traffic; readonly how: Hindrance }
+  /** Pauses a process until the next `heal`. */
+  | { readonly kind: 'pause'; readonly frontend: string }
   | { readonly kind: 'heal' }
   | { readonly kind: 'restart owner'; readonly leaseMs: number }
   | { readonly kind: 'restart frontend'; readonly frontend: string; readonly crashes: boolean };
@@ -32,7 +36,7 @@ export async function take(step: Step, store: RealStore): Promise<void> {
       store.get(step.frontend, step.name, step);
       break;
     case 'sell':
-      store.sell(step.names, step);
+      store.sell(step);
       break;
     case 'deliver':
       network.deliver(step.which, step);
@@ -56,14 +60,16 @@ export async function take(step: Step, store: RealStore): Promise<void> {
       }
       break;
     case 'cut':
-      if (step.direction !== 'from') network.cut('owner', step.frontend);
-      if (step.direction !== 'to') network.cut(step.frontend, 'owner');
+      store.cut(step.frontend, step.direction);
       break;
     case 'hinder':
       network.hinder(step.frontend, step.traffic, step.how);
       break;
+    case 'pause':
+      store.pause(step.frontend);
+      break;
     case 'heal':
-      network.heal();
+      store.heal();
       break;
     case 'restart owner':
       await store.restartOwner(step.leaseMs);
@@ -81,9 +87,9 @@ export async function take(step: Step, store: RealStore): Promise<void> {
 export function describeStep(step: Step): string {
   switch (step.kind) {
     case 'get':
-      return `get ${step.name} at ${step.frontend}${step.asBuyer ? ' as the buyer' : ''}`;
+      return `get ${step.name} at ${step.frontend} (${step.reader ?? 'route'})${step.asBuyer ? ' as the buyer' : ''}`;
     case 'sell':
-      return `sell ${step.names.join(', ')} (${step.mode}), ${step.present ? 'some' : 'none'} left`;
+      return `sell ${step.names.join(', ')} (${step.mode}, by ${step.by ?? 'key'}), ${step.present ? 'some' : 'none'} left`;
     case 'deliver':
     case 'duplicate':
     case 'drop':
@@ -98,6 +104,8 @@ export function describeStep(step: Step): string {
       return `cut ${step.direction} ${step.frontend}`;
     case 'hinder':
       return `from now on, ${step.traffic.what} ${step.traffic.leg} of ${step.frontend} is ${step.how}`;
+    case 'pause':
+      return `pause ${step.frontend}`;
     case 'heal':
       return 'heal';
     case 'restart owner':

@@ -1,14 +1,11 @@
-import { mutantCalled } from '../../mutants/choose.js';
-import { type Mutant, mutantsIn } from '../../mutants/mutant.js';
-import { cacheMutants } from '../cache-mutants.js';
+import { mutantsIn } from '../../mutants/mutant.js';
 
-const service = 'tools/simulate/dist/cache/modules/real-store.js';
 const renewer = 'lease/lease-renewer.js';
 const publisher = 'publishing/cache-publisher.js';
 const readThrough = 'serving/read-through.js';
 
 /** Planted bugs in the modules that execute the decisions of the cache's core. */
-const wiring = mutantsIn(
+export const moduleMutants = mutantsIn(
   'libs/cache/dist',
   { source: 'docs/cache/services.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
   [
@@ -31,7 +28,7 @@ const wiring = mutantsIn(
       edits: [
         [
           'core/cache-session.js',
-          'for (const { key, sequence } of cache.rules.appliesAnswers() ? response.invalidations : []) {',
+          'for (const { key, sequence } of response.invalidations) {',
           'for (const { key, sequence } of []) {',
         ],
       ],
@@ -139,46 +136,3 @@ const wiring = mutantsIn(
     },
   ],
 );
-
-const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
-
-/** Plants a bug of the core's simulated owner in the real modules, where it needs other edits. */
-function ofCoreWith(name: string, edits: Mutant['edits']): Mutant {
-  const { file: _, ...mutant } = ofCore(name);
-  return { ...mutant, edits };
-}
-
-/**
- * The planted bugs that the simulation of the cache's real Nest modules must catch. Some are shared with the simulation
- * of the cache's core. Bugs in the service that owns the data are planted in this simulation's stand-in for it.
- */
-export const moduleMutants: readonly Mutant[] = [
-  ofCore('stores a value that was invalidated while loading'),
-  ofCore('identifies a load by its key instead of its ticket'),
-  ofCore('lets a request join an invalidated load'),
-  ofCore('starts the lease when the response arrives'),
-  ofCoreWith('acknowledges right after a restart of the owner', [
-    ['libs/cache/dist/core/owner-rules.js', 'now < graceEndsAt', 'false'],
-  ]),
-  ofCore('keeps its entries when it registers again'),
-  ofCore('joins loads without a lease'),
-  ofCore('joins a running load that began without a lease'),
-  ofCore('serves entries without a lease'),
-  ofCoreWith('reads the version when the response is sent', [
-    [service, 'resolve(present ?', '(version.sequence = owner.sequence, resolve)(present ?'],
-  ]),
-  ofCoreWith('sends the DELETE before the commit', [
-    [
-      service,
-      '.mutate(keys, commit, { mode: how.mode })',
-      '.invalidate(keys, owner.sequence + 1, { mode: how.mode }).then(() => ({ version: { epoch: owner.epoch, sequence: commit().sequence }, waitedMs: 0 }))',
-    ],
-  ]),
-  ofCore('acknowledges orders without waiting for the caches'),
-  ofCoreWith('has no epochs', [[service, 'const epoch = this.incarnations;', 'const epoch = 1;']]),
-  ofCore('evicts the minimum version of a key without raising the global minimum'),
-  ofCore('renews a lease while an invalidation is overdue'),
-  ofCore('applies an acknowledgement to later writes'),
-  ofCore('serves entries older than the version that the client requires'),
-  ...wiring,
-];
