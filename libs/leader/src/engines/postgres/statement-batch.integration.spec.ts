@@ -11,7 +11,7 @@ import { sendBatch } from './statement-batch.js';
     client = new Client({ connectionString: server.url });
     await client.connect();
     const query = client.query.bind(client);
-    client.query = ((batch: Parameters<typeof query>[0]) => query({ ...(batch as object) } as never)) as never;
+    client.query = ((batch: object) => query({ ...batch } as never)) as never;
   }, 60_000);
   afterAll(async () => {
     await client?.end();
