@@ -8,15 +8,17 @@ FROM ${NODE_IMAGE} AS dependencies
 WORKDIR /image
 COPY package.json package-lock.json .npmrc ./
 # Remove files that only editors and compilers read. @nestjs/swagger installs TypeScript only for its compiler plugin.
+# Markdown files stay, because many licences are in one, and some only in a README.
 RUN npm ci --omit=dev --ignore-scripts --workspaces=false \
   && rm -rf node_modules/typescript node_modules/.bin \
-  && find node_modules -type f \( -name '*.map' -o -name '*.d.*ts' -o -name '*.d.ts' -o -name '*.md' \) -delete
+  && find node_modules -type f \( -name '*.map' -o -name '*.d.*ts' -o -name '*.d.ts' \) -delete
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build
 COPY . .
 RUN npm ci --ignore-scripts && node tools/workspace/build.mjs && node tools/packing/dist/main.js assemble \
-  && cp "$(command -v node)" /node && mkdir -p -m 770 /folders/data /folders/secret
+  && cp "$(command -v node)" /node && mkdir -p -m 770 /folders/data /folders/secret \
+  && if [ -f /usr/local/LICENSE ]; then cp /usr/local/LICENSE dist/LICENSE.node; fi
 # The `toystore` command is a link, so that no wrapper stands between the lab and its signals, input and exit code. The
 # lab recognizes the link's name, and then takes its defaults from the container.
 RUN cp LICENSE dist && chmod 644 dist/LICENSE && chmod 755 dist/tools/lab/dist/main.js \
