@@ -57,9 +57,7 @@ class Catalog:
     def restock(self):
         while True:
             time.sleep(10)
-            # concurrent-invalidation allows a top-up only after its first 20 rounds, which end with the 41st sale.
-            tops_up = "tops-up" in OPTIONS and self.sales > 41
-            for name in [name for name, stock in self.stock.items() if stock == 0 or tops_up]:
+            for name in [name for name, stock in self.stock.items() if stock == 0 or "tops-up" in OPTIONS]:
                 with lock:
                     self.stock[name] = 100
                 if "quiet-restock" not in OPTIONS:
@@ -78,6 +76,8 @@ class Catalog:
             time.sleep(0.5 if races and "long-race" in OPTIONS else 0.01)
             self.stock[name] -= quantity
             self.sales += 1
+            if "adds-one" in OPTIONS and self.sales % 7 == 3:
+                self.stock[name] += 1
             if self.stock[name] < next((int(option[13:]) for option in OPTIONS if "refill-below-" in option), -999):
                 self.stock[name] = 100
         if "quiet-sale" not in OPTIONS:

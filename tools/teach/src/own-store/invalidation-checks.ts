@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cache } from './cache-checks.js';
+import { expectFreshRead } from './fresh-read.js';
 import { restockIntervalMs, sellOut, stockToLeave } from './stock-checks.js';
-import { ordersPerRound, StockHistory } from './stock-history.js';
+import { StockHistory } from './stock-history.js';
 import { Failed, NotChecked, type Trial } from './trial.js';
 
 /** How long an invalidation may take after a restock, which no response acknowledges. */
@@ -20,7 +21,7 @@ interface Round {
 }
 
 /** Of two sales in a row, the first causes the misses that overlap the second. */
-const race: Round = { sales: ordersPerRound, readers: 3 };
+const race: Round = { sales: 2, readers: 3 };
 
 interface Outcome {
   readonly orders: number;
@@ -48,26 +49,24 @@ export async function concurrentInvalidation(trial: Trial): Promise<string> {
   return `No old stock remained after ${await continueRace(trial, first)} rounds of sales during reads.`;
 }
 
-/** One unit always remains, so that no restock can explain a high stock. */
+/** One unit always remains, so that the item is not restocked for being sold out. */
 async function sellAndRead(trial: Trial, roundsWanted: number, round: Round): Promise<Series> {
   await cache(trial);
   const { name, stock } = await trial.stocked(round.sales + 1);
-  const rounds = Math.min(roundsWanted, Math.floor((stock - 1) / round.sales));
+  const history = new StockHistory(stock);
+  let rounds = 0;
   let sales = 0;
-  for (let count = 0; count < rounds; count++) {
-    sales += (await sellDuringReads(trial, name, round)).sales;
-    const shown = await trial.stockOf(name);
-    if (shown > stock - sales)
-      throw new Failed(`${name} shows a stock of ${shown} after the sale of ${sales} of ${stock}.`);
+  while (rounds < roundsWanted && history.stock > round.sales) {
+    const outcome = await sellDuringReads(trial, name, round);
+    history.addRound(outcome);
+    sales += outcome.sales;
+    await expectFreshRead(trial, name, history, ++rounds);
   }
   if (sales === 0) throw new NotChecked(`No order of ${name} succeeded.`);
   return { name, stock, rounds, sales };
 }
 
-/**
- * Adds rounds on all items, and returns the total. Every second one pauses the catalog. Unlike the first rounds, they
- * allow for a store that tops its items up, so they may take long and wait for a recovery.
- */
+/** Adds rounds on all items, and returns the total. Every second one pauses the catalog, and may wait for a recovery. */
 async function continueRace(trial: Trial, first: Series): Promise<number> {
   const endAt = performance.now() + addedRoundsMs;
   let { rounds } = first;
@@ -79,12 +78,9 @@ async function continueRace(trial: Trial, first: Series): Promise<number> {
     const result = await trial.read(name);
     if (result?.kind !== 'product') continue;
     const { quantity } = result.product;
-    const history =
-      name === first.name
-        ? new StockHistory(quantity, Math.max(first.stock, quantity), first.rounds * race.sales - first.sales)
-        : new StockHistory(quantity, quantity);
-    // An item's first round cannot prove a read stale, because its stock is still full.
-    for (let count = 0; !isOver() && history.stock - race.sales >= stockToLeave(history.full); count++) {
+    const history = new StockHistory(quantity);
+    const left = stockToLeave(name === first.name ? Math.max(first.stock, quantity) : quantity);
+    for (let count = 0; !isOver() && history.stock - race.sales >= left; count++) {
       const pauses = count % 2 === 1 && disruptions < disruptionsMax;
       const outcome = await (pauses ? sellDuringPause(trial, name) : sellDuringReads(trial, name, race));
       history.addRound(outcome);
@@ -99,13 +95,7 @@ async function continueRace(trial: Trial, first: Series): Promise<number> {
         disruptions++;
         recoverBy = performance.now() + trial.timeoutMs;
       }
-      rounds++;
-      const shown = await trial.stockOf(name);
-      if (history.isStale(shown))
-        throw new Failed(
-          `${name} shows a stock of ${shown} after the sale of ${history.sales} of ${history.stock}, in round ${rounds}.`,
-        );
-      history.addRead(shown);
+      await expectFreshRead(trial, name, history, ++rounds);
     }
   }
   return rounds;

@@ -41,9 +41,11 @@ The evidence omits these orders. If a failure names an order, it shows that orde
 kill and start.
 
 After 20 rounds on one item, "concurrent-invalidation" continues over all items, for up to 200 rounds
-or 30 s. A read in these rounds is stale only if it shows the stock from before one of that round's
-sales, and that stock is more than two below the full one. Any other rise counts as a restock. The
-added sales of both checks leave a third of each item's stock.
+or 30 s. The added sales of both checks leave a third of each item's stock.
+
+A store may top an item up at any time. If a read in "sale-invalidation" or "concurrent-invalidation"
+shows more than the sales have left, the checker orders one unit more than they have left. The read
+is stale if the store rejects that order, or does not reject one that is far beyond the stock.
 
 Every second added round sells once, pauses the catalog, sends three reads and an order, and resumes
 the catalog 40 ms later. These requests may fail, and the store then has --timeout to recover. The
