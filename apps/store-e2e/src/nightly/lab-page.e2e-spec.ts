@@ -1,5 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
+import { type LocalStore, startStore } from '@toystore/lab';
+import { coloursOf } from '../colours.js';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { pointerAt } from '../pointer.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
@@ -246,5 +250,173 @@ const timeoutMs = 60_000;
     expect(check).toMatchObject({ ok: true, checked: totals.orders });
     expect(totals.orders).toBeGreaterThan(0);
     expect(failures).toEqual([]);
+  }, 300_000);
+
+  const stepOf = (title: string) =>
+    page.locator('#tour-steps > li').filter({ has: page.getByRole('button', { name: title, exact: true }) });
+  /** Clicks a step of the guided tour, and resolves to its state and its result text. */
+  const clickStep = async (title: string): Promise<string> => {
+    const step = stepOf(title);
+    await step.getByRole('button').click();
+    await step.and(page.locator(':not([data-step="begun"])')).waitFor({ timeout: 3 * timeoutMs });
+    return `${await step.getAttribute('data-step')}: ${await step.locator('.tour-found').innerText()}`;
+  };
+  const verdict = async (): Promise<string> => {
+    await page.getByText('The shoppers have stopped.').waitFor();
+    const line = page.locator('#traffic-check');
+    return `${await line.getAttribute('data-verdict')}: ${await line.innerText()}`;
+  };
+  const untilMoreOrders = async (count: number): Promise<void> => {
+    const orders = () => sut.store.traffic.view().totals.orders;
+    const goal = orders() + count;
+    await until('the shoppers have placed more orders', () => Promise.resolve(orders() >= goal));
+  };
+  const startShoppers = async (): Promise<void> => {
+    await page.getByRole('button', { name: 'Start shoppers' }).click();
+    await page.getByRole('button', { name: 'Stop shoppers' }).waitFor();
+    await untilMoreOrders(10);
+  };
+  const stopShoppers = () => page.getByRole('button', { name: 'Stop shoppers' }).click();
+  const replicaNames = ['order-1', 'order-2', 'order-3'];
+  const follower = async (): Promise<string> => {
+    const { leader } = await sut.store.status();
+    return replicaNames.find((name) => name !== leader) as string;
+  };
+  const isRed = async (selector: string): Promise<boolean> => {
+    await page.evaluate(`document.body.insertAdjacentHTML('beforeend', '<i class="red" data-tone="bad" hidden></i>')`);
+    const [[colour], [red]] = await Promise.all([coloursOf(page, selector, 'color'), coloursOf(page, '.red', 'color')]);
+    return String(colour) === String(red);
+  };
+
+  it.each([
+    ['the leader is partitioned', () => sut.store.cut('leader', 'replicas').then(() => untilMoreOrders(10))],
+    [
+      'only a replica that lacks the newest orders is running',
+      async () => {
+        const survivor = await follower();
+        await sut.store.cut(survivor, 'replicas');
+        await untilMoreOrders(14);
+        for (const name of replicaNames) if (name !== survivor) await sut.store.kill(name);
+      },
+    ],
+  ])(
+    'shows no violation if the shoppers stop while %s, and verifies their orders after a repair',
+    async (_case, injectFault) => {
+      await startShoppers();
+      await injectFault();
+
+      await stopShoppers();
+
+      expect(await verdict()).toMatch(/^unfinished: The final check could not finish\./);
+      expect(await isRed('#traffic-check')).toBe(false);
+
+      const { orders } = sut.store.traffic.view().totals;
+      expect(await clickStep('Verify everything')).toMatch(/^kept: \d+ orders are the same on 3 replicas/);
+      await page
+        .getByText(`0 lost, 0 duplicated, checked ${orders.toLocaleString('en')}, on every running replica`)
+        .waitFor();
+    },
+    300_000,
+  );
+
+  it.each([
+    'Buy a toy',
+    'Kill the leader while shoppers buy',
+    'Restart the killed replica',
+    'Partition the leader instead',
+    'Cause a cache miss',
+    'Verify everything',
+  ])(
+    'repairs a dead follower, a partition and an armed fault before the step “%s”',
+    async (title) => {
+      await sut.store.mend();
+      await sut.store.waitUntilReady({ limitMs: timeoutMs });
+      await sut.store.fault('catalog', { kind: 'disk-full', bytes: 0 });
+      const victim = await follower();
+      await sut.store.cut('leader', 'replicas');
+      await sut.store.kill(victim);
+
+      expect(await clickStep(title)).toMatch(/^kept: /);
+    },
+    300_000,
+  );
+
+  it('shows the settings of the running shoppers after a reload, and reports that a restarted replica has caught up', async () => {
+    const settings = () => Promise.all(['#per-second', '#order-share'].map((id) => page.inputValue(id)));
+    await page.selectOption('#per-second', '100');
+    await page.selectOption('#order-share', '0.2');
+    await startShoppers();
+
+    await page.reload();
+
+    await page.getByRole('button', { name: 'Stop shoppers' }).waitFor();
+    expect(await settings()).toEqual(['100', '0.2']);
+
+    const victim = await follower();
+    await page.getByRole('button', { name: `Kill ${victim}` }).click();
+    await happened(`${victim} is down`);
+    await untilMoreOrders(20);
+    await page.getByRole('button', { name: `Start ${victim}` }).click();
+    await happened(new RegExp(`^${victim} has caught up to entry \\d+\\.$`));
+    await stopShoppers();
+    expect(await verdict()).toMatch(/^good: 0 lost/);
+  }, 300_000);
+
+  it('shows a violation in red, in the tour and below the chart', async () => {
+    // The store loses no order, so the check receives one that the store has never acknowledged.
+    const invented = { number: 1_000_000, name: 'tux', quantity: 1, source: 'the test' };
+    const verify = sut.store.verify.bind(sut.store);
+    const spy = jest
+      .spyOn(sut.store, 'verify')
+      .mockImplementation((options) => verify({ ...options, acknowledged: [invented] }));
+
+    const found = await clickStep('Verify everything').finally(() => spy.mockRestore());
+
+    expect(found).toMatch(/^broken: Order 1000000 was acknowledged as 1 tux \(the test\), but it does not exist\./);
+    await page.getByText(/^1 lost, 0 duplicated/).waitFor();
+    expect(await isRed('#traffic-check')).toBe(true);
+    expect(await isRed('[data-step="broken"] .tour-found')).toBe(true);
+  }, 300_000);
+
+  it('names the replica that a step cannot restart, and does not show that in red', async () => {
+    const { name, spec } = sut.store.services.find(({ name }) => name === 'order-1') as LocalStore['services'][number];
+    await sut.store.kill(name);
+    const squatter = createServer((socket) => socket.destroy()).listen(Number(new URL(spec.url).port), '127.0.0.1');
+    await once(squatter, 'listening');
+
+    const found = await clickStep('Buy a toy').finally(() => squatter.close());
+
+    expect(found).toMatch(/^unfinished: This step could not finish\. order-1 ended while it was starting/);
+    expect(await isRed('[data-step="unfinished"] .tour-found')).toBe(false);
+  }, 300_000);
+
+  // This test is the last one, because it stops the lab of the others.
+  it('asks for the new address after the lab was restarted, shows nothing from the old lab, and works again there', async () => {
+    const notice = page.getByRole('alert').filter({ hasText: 'open the new address' });
+    const controls = page.getByRole('button', { name: /^(Kill|Pause|Resume|Start|Stop)|shoppers|Repair/ });
+    const expectReadOnly = async (): Promise<void> => {
+      await page.getByText(/^Live, as/).waitFor();
+      await notice.waitFor();
+      expect(await controls.count()).toBe(0);
+      expect(await page.locator(':is(#traffic, #frontends, #cuts, #tour, .entries):visible').count()).toBe(0);
+    };
+    expect(await notice.count()).toBe(0);
+    await sut.store.stop();
+    await page.getByText('This frontend does not respond; retrying').waitFor();
+    const store = await startStore({ dataDir: sut.dataDir, port: Number(new URL(sut.store.url).port), faults: true });
+
+    try {
+      await expectReadOnly();
+      await page.reload();
+      await expectReadOnly();
+
+      await page.goto(store.pageUrls[0] as string);
+      await page.getByRole('button', { name: 'Pause order-1' }).click();
+      await happened(/^You: order-1 .* was paused/);
+      expect(await notice.count()).toBe(0);
+      expect(failures).toEqual([]);
+    } finally {
+      await store.stopNow();
+    }
   }, 300_000);
 });

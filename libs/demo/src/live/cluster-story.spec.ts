@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ClusterView } from '@toystore/contracts';
+import type { ClusterView, MemberView } from '@toystore/contracts';
 import { cache, member, unresponsive, view, withReplica } from '../testing/views.js';
 import { ClusterStory, entriesBehind } from './cluster-story.js';
 
@@ -27,7 +27,8 @@ describe('ClusterStory, which turns changes of the cluster state into messages f
 
   it("reports the leader's death, the election and the return of the killed replica", () => {
     const dead = unresponsive('order-3', 'gone');
-    const elected = { leader: { id: 'order-2', term: 5 } };
+    const replicas = [member(), member({ id: 'order-2', role: 'leader' }), dead];
+    const elected = { leader: { id: 'order-2', term: 5 }, replicas };
     const back = member({ id: 'order-3', lastLogIndex: 12, commitIndex: 12 });
 
     expect(
@@ -87,7 +88,10 @@ describe('ClusterStory, which turns changes of the cluster state into messages f
       'Watching through frontend-1. order-3 leads in term 4.',
       'order-1 is down: it refuses connections.',
     ]);
-    expect(story.next(view())).toMatchObject([{ text: 'order-1 is back.' }]);
+    expect(story.next(view())).toMatchObject([
+      { text: 'order-1 is back.' },
+      { text: 'order-1 has caught up to entry 20.' },
+    ]);
   });
 
   it('does not report a restarting member as caught up before it has opened its log', () => {
@@ -95,12 +99,44 @@ describe('ClusterStory, which turns changes of the cluster state into messages f
     const starting = withReplica(member({ role: 'stopped', term: 0, lastLogIndex: 0, commitIndex: 0, leader: null }));
     const behind = withReplica(member({ lastLogIndex: 12, commitIndex: 12 }));
 
-    expect(reportedEvents(gone, starting, behind, view())).toEqual([
+    expect(reportedEvents(gone, starting, behind)).toEqual([
       'order-1 is down: it refuses connections.',
       'order-1 is back.',
     ]);
     expect(reportedEvents(gone, behind, starting, view())).toContain('order-1 has caught up to entry 20.');
     expect(reportedEvents(gone, behind, starting)).not.toContain('order-1 has caught up to entry 0.');
+  });
+
+  describe('if the others have committed 370 entries without order-1', () => {
+    const at = (index: number) => ({ lastLogIndex: index, commitIndex: index });
+    const ahead = (first: MemberView): ClusterView =>
+      view({
+        replicas: [first, member({ id: 'order-2', ...at(390) }), member({ id: 'order-3', role: 'leader', ...at(390) })],
+      });
+    const gone = ahead(unresponsive('order-1', 'gone'));
+    const silent = ahead(unresponsive('order-1', 'silent'));
+    const starting = ahead(member({ role: 'stopped', ...at(0) }));
+    const behind = ahead(member(at(20)));
+    const level = ahead(member(at(390)));
+    const catchUps = (...views: ClusterView[]) => reportedEvents(...views).filter((text) => text.includes('caught up'));
+
+    it.each<[string, ClusterView[]]>([
+      ['restarts and catches up between two polls', [gone, level]],
+      ['responds before it has opened its log', [gone, starting, level]],
+      ['is seen behind after its restart', [gone, behind, level]],
+      ['misses a poll while it catches up', [gone, behind, silent, level]],
+      ['was paused', [silent, silent, level]],
+      ['was partitioned from the replicas, but not from the frontend', [behind, behind, level]],
+    ])('reports once that it has caught up if it %s', (_case, views) => {
+      expect(catchUps(...views.slice(0, -1))).toEqual([]);
+      expect(catchUps(...views, level)).toEqual(['order-1 has caught up to entry 390.']);
+    });
+
+    it('does not report that it has caught up while the replicas with those entries are down', () => {
+      const alone = view({ replicas: [member(), unresponsive('order-2', 'gone'), unresponsive('order-3', 'gone')] });
+
+      expect(catchUps(gone, behind, alone)).toEqual([]);
+    });
   });
 
   it('reports that an unresponsive process died, and nothing more while it stays dead', () => {

@@ -20,8 +20,10 @@ export class ClusterStory {
   private readonly lost = new Map<string, 'gone' | 'silent'>();
   /** The number of consecutive polls to which each member has not responded. */
   private readonly missed = new Map<string, number>();
-  /** Restarted or reconnected replicas that have not yet caught up with the others. */
+  /** The members that have missed entries, and have not yet been reported as caught up. */
   private readonly behind = new Set<string>();
+  /** The last log index that each member has reported with an open log. */
+  private readonly logIndexes = new Map<string, number>();
   /** The catalog's last known epoch (leader term). Polls omit it while the frontend's cache is not subscribed. */
   private epoch: number | null = null;
 
@@ -49,7 +51,11 @@ export class ClusterStory {
         const earlier = before.find(({ id }) => id === member.id);
         return earlier === undefined
           ? [{ tone: 'plain' as const, text: `${member.id} has joined as a ${member.kind}.` }]
-          : [...this.responsiveEvents(member, now), ...states(earlier, member)];
+          : [
+              ...this.responsiveEvents(member, now),
+              ...this.catchUpEvents(member, now, before),
+              ...states(earlier, member),
+            ];
       }),
     ];
   }
@@ -58,6 +64,7 @@ export class ClusterStory {
     this.lost.delete(id);
     this.missed.delete(id);
     this.behind.delete(id);
+    this.logIndexes.delete(id);
   }
 
   private responsiveEvents(now: MemberView, group: readonly MemberView[]): ClusterEvent[] {
@@ -65,7 +72,6 @@ export class ClusterStory {
     const missed = answer === 'silent' ? (this.missed.get(id) ?? 0) + 1 : 0;
     this.missed.set(id, missed);
     if (answer === 'status') return this.present(now, group);
-    this.behind.delete(id);
     const reported = this.lost.get(id);
     // Skip repeats and short timeouts. A member already reported as dead is not reported again as unresponsive.
     if (reported === 'gone' || reported === answer || (answer === 'silent' && missed < missedViewsMin)) return [];
@@ -79,15 +85,30 @@ export class ClusterStory {
 
   private present(now: MemberView, group: readonly MemberView[]): ClusterEvent[] {
     const { id } = now;
+    if (!this.lost.delete(id)) return [];
     const behind = entriesBehind(now, group);
-    if (this.lost.delete(id)) {
-      if (behind > 0) this.behind.add(id);
-      return [{ tone: 'good', text: `${id} is back${behind > 0 ? `, ${entries(behind)} behind` : ''}.` }];
-    }
-    // Do not report a member as caught up before it has opened its log, because its log index is unknown until then.
-    if (behind > 0 || !isOpen(now) || !this.behind.delete(id)) return [];
-    return [{ tone: 'good', text: `${id} has caught up to entry ${now.lastLogIndex}.` }];
+    // A restarted member often receives what it missed before the next poll, so its earlier index decides.
+    const others = group.filter((member) => member !== now);
+    if (behind > 0 || (this.logIndexes.get(id) ?? 0) < commitIndexOf(others)) this.behind.add(id);
+    return [{ tone: 'good', text: `${id} is back${behind > 0 ? `, ${entries(behind)} behind` : ''}.` }];
   }
+
+  private catchUpEvents(now: MemberView, group: readonly MemberView[], before: readonly MemberView[]): ClusterEvent[] {
+    const { id, lastLogIndex } = now;
+    if (!isOpen(now) || lastLogIndex === null) return [];
+    // Under load, a member is often a few entries behind. It has fallen behind if a whole poll later it still lacks them.
+    const earlierIndex = this.logIndexes.get(id) ?? Infinity;
+    if (Math.max(earlierIndex, lastLogIndex) < commitIndexOf(before)) this.behind.add(id);
+    this.logIndexes.set(id, lastLogIndex);
+    // Only a leader knows how many entries are committed.
+    const isCaughtUp = entriesBehind(now, group) === 0 && group.some(({ role }) => role === 'leader');
+    if (!isCaughtUp || !this.behind.delete(id)) return [];
+    return [{ tone: 'good', text: `${id} has caught up to entry ${lastLogIndex}.` }];
+  }
+}
+
+function commitIndexOf(group: readonly MemberView[]): number {
+  return Math.max(0, ...group.map(({ commitIndex }) => commitIndex ?? 0));
 }
 
 /** Whether a member responds and has opened its log. Until then, its log indexes are meaningless. */
@@ -98,7 +119,7 @@ export function isOpen({ answer, role }: MemberView): boolean {
 /** How many committed entries a member does not have yet, as far as any member of its group knows. */
 export function entriesBehind(member: MemberView, group: readonly MemberView[]): number {
   if (!isOpen(member)) return 0;
-  return Math.max(0, ...group.map(({ commitIndex }) => (commitIndex ?? 0) - (member.lastLogIndex ?? 0)));
+  return Math.max(0, commitIndexOf(group) - (member.lastLogIndex ?? 0));
 }
 
 export function entries(count: number): string {

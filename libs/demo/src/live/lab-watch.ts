@@ -7,10 +7,13 @@ const pollMs = { busy: 200, idle: 1_000 } as const;
 export class LabWatch {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private latestRequest = 0;
-  private latest: LabView | undefined;
   private onView: (view: LabView) => void = () => undefined;
 
-  constructor(private readonly access: LabAccess) {}
+  /** @param onReach receives after each poll whether the lab has responded */
+  constructor(
+    private readonly access: LabAccess,
+    private readonly onReach: (isReached: boolean) => void,
+  ) {}
 
   start(onView: (view: LabView) => void): void {
     this.onView = onView;
@@ -26,11 +29,9 @@ export class LabWatch {
     const response = await fetchLabView(this.access, settings);
     // A slow response must not overwrite a newer one.
     if (request !== this.latestRequest) return;
-    if (response.kind === 'done') {
-      this.latest = response.body;
-      this.onView(response.body);
-    }
-    const isIdle = this.latest === undefined || this.latest.traffic.state === 'idle';
+    this.onReach(response.kind !== 'unanswered');
+    if (response.kind === 'done') this.onView(response.body);
+    const isIdle = response.kind !== 'done' || response.body.traffic.state === 'idle';
     this.timer = setTimeout(() => void this.refresh(), isIdle ? pollMs.idle : pollMs.busy);
   }
 }

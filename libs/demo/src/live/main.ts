@@ -32,7 +32,7 @@ const pollMs = 500;
 watchForAnotherAccess();
 const access = await findLabAccess();
 const happenings = new HappeningsList(byId('happenings'), byId('latest'));
-const lab = access && new LabWatch(access);
+const lab = access && new LabWatch(access, showLabReach);
 const onCommand =
   access &&
   (async (kind: ProcessCommand, name: string): Promise<void> => {
@@ -94,6 +94,16 @@ function showFrontendUnreachable(): void {
   isReached = false;
 }
 
+/** Without the lab, the page is a visitor's page with a notice, because whatever the lab has reported is outdated. */
+function showLabReach(isLabReached: boolean): void {
+  const notice = byId('lab-lost');
+  if (notice.hidden === isLabReached) return;
+  notice.hidden = isLabReached;
+  document.body.dataset['commands'] = isLabReached ? 'here' : 'elsewhere';
+  const text = isLabReached ? 'The lab responds again.' : 'The lab does not respond at this address.';
+  happenings.add([{ tone: isLabReached ? 'good' : 'warn', text }], new Date());
+}
+
 function showFreshness(state: 'live' | 'lost', text: string): void {
   byId('freshness').dataset['state'] = state;
   document.body.dataset['freshness'] = state;
@@ -123,10 +133,10 @@ document.addEventListener('visibilitychange', () => {
   else void watch();
 });
 void watch();
-if (access && lab && onCommand) await setUpFaultControls({ access, lab, onCommand });
+if (access && lab && onCommand) setUpFaultControls({ access, lab, onCommand });
 
 /** Sets up the controls that need the process supervisor: simulated shoppers, frontend buttons and fault injection. */
-async function setUpFaultControls({
+function setUpFaultControls({
   access,
   lab,
   onCommand,
@@ -134,7 +144,7 @@ async function setUpFaultControls({
   readonly access: LabAccess;
   readonly lab: LabWatch;
   readonly onCommand: OnCommand;
-}): Promise<void> {
+}): void {
   /** Sends a command to the process supervisor and adds its result to the page's event list. */
   const execute = async (title: string, order: object): Promise<void> => {
     const response = await sendCommand<{ readonly name?: string }>(access, order);
@@ -155,7 +165,14 @@ async function setUpFaultControls({
     execute(title, order),
   );
   const trace = new TracePanel(access, (logs) => replicas.showLogs(logs));
+  const tour = new TourPanel(access);
+  let isFirstView = true;
   lab.start((view) => {
+    if (isFirstView) {
+      void tour.show();
+      void fetchBreakages(access).then((offered) => breakages.show(offered));
+    }
+    isFirstView = false;
     traffic.show(view.traffic);
     replicas.offerCommands(view.processes);
     catalog.offerCommands(view.processes);
@@ -164,13 +181,11 @@ async function setUpFaultControls({
     document.body.dataset['log'] = view.isOnServer ? 'on-server' : 'own';
     if (!view.isOnServer) trace.start();
   });
-  const tour = new TourPanel(access);
-  void tour.show();
   listenForKeys((key) => {
+    if (document.body.dataset['commands'] !== 'here') return false;
     if (key === 's') traffic.toggle();
     else if (key === 't') tour.open();
     else return breakages.press(key);
     return true;
   });
-  breakages.show(await fetchBreakages(access));
 }

@@ -51,14 +51,12 @@ export class TourPanel {
     showText(found, 'Running …');
     const response = await sendCommand<TourResult>(this.access, { kind: 'tour', step }, stepLimitMs);
     const hasPassed = response.kind === 'done' && response.body.ok;
-    row.dataset['step'] = hasPassed ? 'kept' : 'broken';
+    row.dataset['step'] = response.kind !== 'done' ? 'unfinished' : hasPassed ? 'kept' : 'broken';
     showText(
       found,
       response.kind === 'done'
         ? response.body.found
-        : response.kind === 'refused'
-          ? response.why
-          : 'The lab does not respond.',
+        : `This step could not finish. ${response.kind === 'refused' ? response.why : 'The lab does not respond.'}`,
     );
     if (!hasPassed) return;
     offerNext(row.nextElementSibling);

@@ -1,7 +1,7 @@
 import type { TrafficView, TrafficSettings } from '@toystore/contracts';
 import { byId, figureRow, part, showText } from '../picture/page-elements.js';
 import { TrafficChart } from './traffic-chart.js';
-import { checkLine, trafficFigures } from './traffic-words.js';
+import { trafficFigures, verdictOf } from './traffic-words.js';
 
 /** The shoppers stop automatically after this time, which is long enough to try a few faults. */
 const shoppingSeconds = 180;
@@ -10,7 +10,9 @@ const shoppingSeconds = 180;
 export class TrafficPanel {
   private readonly button = byId<HTMLButtonElement>('shop');
   private readonly chart = new TrafficChart(byId('traffic-chart'), byId('overview-plot'));
-  private state: TrafficView['state'] = 'idle';
+  private readonly perSecond = byId<HTMLSelectElement>('per-second');
+  private readonly orderShare = byId<HTMLSelectElement>('order-share');
+  private state: TrafficView['state'] | undefined;
 
   constructor(private readonly onChange: (settings: TrafficSettings | 'stop') => void) {
     this.button.addEventListener('click', () => this.toggle());
@@ -20,14 +22,20 @@ export class TrafficPanel {
     if (this.state === 'leaving') return;
     if (this.state === 'shopping') return this.onChange('stop');
     this.onChange({
-      perSecond: Number(byId<HTMLSelectElement>('per-second').value),
-      orderShare: Number(byId<HTMLSelectElement>('order-share').value),
+      perSecond: Number(this.perSecond.value),
+      orderShare: Number(this.orderShare.value),
       seconds: shoppingSeconds,
     });
   }
 
   show(view: TrafficView): void {
     const { state, check, wish: settings } = view;
+    // Between two runs, the visitor chooses the settings. A new page starts with those of the run on its chart.
+    if (settings !== null && (state !== 'idle' || this.state === undefined)) {
+      choose(this.perSecond, settings.perSecond, String(settings.perSecond));
+      choose(this.orderShare, settings.orderShare, `${Math.round(100 * settings.orderShare)} %`);
+    }
+    this.perSecond.disabled = this.orderShare.disabled = state !== 'idle';
     this.state = state;
     byId('traffic').dataset['state'] = settings === null ? 'none' : state;
     showText(byId('shop-caption'), state === 'idle' ? 'Start shoppers' : 'Stop shoppers');
@@ -39,11 +47,17 @@ export class TrafficPanel {
       const figure = figures.children[position] ?? figures.appendChild(figureRow(name, term));
       showText(part(figure, 'dd'), value);
     });
-    const verdict = byId('traffic-check');
-    verdict.dataset['verdict'] = check?.ok === false ? 'bad' : 'good';
-    showText(verdict, check === null ? '' : checkLine(check));
+    const { tone, text } = verdictOf(view);
+    byId('traffic-check').dataset['verdict'] = tone;
+    showText(byId('traffic-check'), text);
     showText(byId('traffic-remarks'), check?.remarks.join(' ') ?? '');
   }
+}
+
+/** Selects the value, and adds it if a script has started the shoppers with one that the page does not offer. */
+function choose(select: HTMLSelectElement, value: number, caption: string): void {
+  select.value = String(value);
+  if (select.selectedIndex < 0) select.add(new Option(caption, String(value), false, true));
 }
 
 function stateLine({ state, remainingMs, wish: settings }: TrafficView): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { checkLine, describeOutage } from './traffic-words.js';
+import { describeOutage, verdictOf } from './traffic-words.js';
 
 describe("the labels of the demo page's traffic chart", () => {
   it.each([
@@ -11,12 +11,17 @@ describe("the labels of the demo page's traffic chart", () => {
     expect(describeOutage(mark)).toBe(text);
   });
 
-  it('show how many orders were checked, lost and duplicated', () => {
-    const check = { kind: 'running', checked: 1234, lost: 0, doubled: 0, remarks: [], ok: true } as const;
+  const check = { kind: 'running', checked: 1234, lost: 0, doubled: 0, remarks: [], ok: true } as const;
 
-    expect(checkLine(check)).toBe('0 lost, 0 duplicated, checked 1,234');
-    expect(checkLine({ ...check, kind: 'whole' })).toBe(
-      '0 lost, 0 duplicated, checked 1,234, on every running replica',
-    );
+  // prettier-ignore
+  it.each([
+    ['shopping', {}, 'good', /^0 lost, 0 duplicated, checked 1,234$/],
+    ['leaving', {}, 'good', /^0 lost, 0 duplicated, checked 1,234$/],
+    ['idle', { kind: 'whole' }, 'good', /^0 lost, 0 duplicated, checked 1,234, on every running replica$/],
+    ['idle', {}, 'unfinished', /^The final check could not finish\./],
+    ['idle', { ok: false, lost: 2 }, 'bad', /^2 lost, 0 duplicated/],
+    ['idle', { ok: false, kind: 'whole' }, 'bad', /^A guarantee was violated\.$/],
+  ] as const)('give the verdict while the shoppers are %s, for the check %j', (state, found, tone, text) => {
+    expect(verdictOf({ state, check: { ...check, ...found } })).toEqual({ tone, text: expect.stringMatching(text) });
   });
 });

@@ -1,4 +1,4 @@
-import type { TrafficCheck, TrafficMark, TrafficView } from '@toystore/contracts';
+import type { TrafficMark, TrafficView } from '@toystore/contracts';
 
 /** A gap shorter than this is the normal interval between two orders, not an outage. */
 const outageMsMin = 50;
@@ -9,10 +9,21 @@ export function describeOutage({ silentMs, isSilent }: Pick<TrafficMark, 'silent
   return `${seconds(silentMs)}${isSilent ? ' …' : ''}`;
 }
 
-export function checkLine(check: TrafficCheck): string {
-  const { kind, checked, lost, doubled } = check;
+export interface Verdict {
+  readonly tone: 'good' | 'unfinished' | 'bad';
+  readonly text: string;
+}
+
+/** Describes the latest check. If the shoppers have stopped without a `whole` check, that check could not finish. */
+export function verdictOf({ state, check }: Pick<TrafficView, 'state' | 'check'>): Verdict {
+  if (check === null) return { tone: 'good', text: '' };
+  const { kind, checked, lost, doubled, ok } = check;
   const found = `${lost} lost, ${doubled} duplicated, checked ${checked.toLocaleString('en')}`;
-  return kind === 'whole' && check.ok ? `${found}, on every running replica` : found;
+  if (!ok) return { tone: 'bad', text: lost + doubled > 0 ? found : 'A guarantee was violated.' };
+  if (kind === 'whole') return { tone: 'good', text: `${found}, on every running replica` };
+  return state === 'idle'
+    ? { tone: 'unfinished', text: 'The final check could not finish. “Verify everything” in the tour repeats it.' }
+    : { tone: 'good', text: found };
 }
 
 export interface TrafficFigure {

@@ -6,11 +6,10 @@ import type { TouredStore } from './toured-store.js';
 /**
  * The time limit of each wait in the tour. It only serves to detect a broken store, so it allows for a slow machine.
  */
-export const waitLimitMs = 60_000;
+const waitLimitMs = 60_000;
 const pollMs = 50;
 /** The number of acknowledged orders that the tour waits for before a fault, so that the leader fails under load. */
 const ordersBefore = 40;
-const soldOutAdvice = 'If the toys are sold out and restocking is off, restart the store with restocking on';
 
 function canPartitionLeader({ hasFaults, isOnServer }: TouredStore): boolean {
   return hasFaults && !isOnServer;
@@ -33,18 +32,28 @@ export async function isolateLeader(store: TouredStore): Promise<string> {
     : `${name} was paused, because this store was started without --faults`;
 }
 
-export async function letShoppersIn({ traffic }: TouredStore): Promise<void> {
+/** Undoes every fault, including the armed ones, and waits until the store has recovered. */
+export async function repair(store: TouredStore): Promise<void> {
+  await store.mend();
+  const armable = store.hasFaults ? store.services.filter(({ spec }) => spec.kind !== 'frontend') : [];
+  await Promise.all(armable.map(({ name }) => store.fault(name, { kind: 'clear' })));
+  await store.waitUntilReady({ limitMs: waitLimitMs });
+  await untilAllHaveCaughtUp(store);
+}
+
+export async function letShoppersIn(store: TouredStore): Promise<void> {
+  const { traffic } = store;
   if (traffic.view().state === 'leaving') await traffic.stop();
   if (traffic.view().state === 'idle') traffic.start({ perSecond: 40, orderShare: 0.5, seconds: 180 });
-  await until(`shoppers have bought something. ${soldOutAdvice}`, () =>
+  await until(store, 'shoppers have bought something', () =>
     Promise.resolve(traffic.view().totals.orders >= ordersBefore),
   );
 }
 
 /** Waits until orders are acknowledged again, and reports the length of the outage. */
-export async function measureOutage({ traffic }: TouredStore, what: string): Promise<TourResult> {
-  const latest = () => traffic.view().marks.findLast(({ silentMs }) => silentMs !== null);
-  await until(`orders are acknowledged again. ${soldOutAdvice}`, () => Promise.resolve(latest()?.isSilent === false));
+export async function measureOutage(store: TouredStore, what: string): Promise<TourResult> {
+  const latest = () => store.traffic.view().marks.findLast(({ silentMs }) => silentMs !== null);
+  await until(store, 'orders are acknowledged again', () => Promise.resolve(latest()?.isSilent === false));
   const seconds = ((latest()?.silentMs ?? 0) / 1_000).toFixed(2);
   return { ok: true, found: `${what}. No order was acknowledged for ${seconds} s.` };
 }
@@ -54,7 +63,7 @@ export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> 
   const applied = async (): Promise<readonly number[]> =>
     (await store.status()).services.flatMap(({ kind, appliedIndex }) => (kind === 'order' ? [appliedIndex ?? 0] : []));
   const goal = Math.max(...(await applied()));
-  await until('every replica has caught up', async () => (await applied()).every((index) => index >= goal));
+  await until(store, 'every replica has caught up', async () => (await applied()).every((index) => index >= goal));
   return goal;
 }
 
@@ -64,7 +73,7 @@ const usualToy = 'tux';
 /** Picks a toy that is in stock. If all are sold out, it waits for a restock, although restocking may be disabled. */
 export async function toyOf(store: TouredStore): Promise<string> {
   let toy: string | undefined;
-  await until(`a toy is in stock. ${soldOutAdvice}`, async () => {
+  await until(store, 'a toy is in stock', async () => {
     const list = await withShop(store, (shop) => shop.products({ deadlineMs: 30_000 }));
     if (list.kind !== 'products') toy = usualToy;
     else {
@@ -83,7 +92,7 @@ export async function buyToy(store: TouredStore, name: string): Promise<number> 
     const response = await withShop(store, (shop) => shop.placeOrder(order));
     if (response.kind === 'placed') return response.orderNumber;
     if (response.kind !== 'insufficient_stock' || performance.now() > deadline)
-      throw new LabError('no-answer', `The order was not placed: ${response.detail}`, { definite: false });
+      throw await unfinished(store, `The order was not placed: ${response.detail}`);
   }
 }
 
@@ -108,13 +117,23 @@ async function withShop<T>({ url }: TouredStore, request: (shop: StoreClient) =>
   }
 }
 
-export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
+export async function until(store: TouredStore, what: string, isSo: () => Promise<boolean>): Promise<void> {
   const deadline = performance.now() + waitLimitMs;
   while (!(await isSo())) {
     if (performance.now() > deadline)
-      throw new LabError('not-ready', `Timed out after ${waitLimitMs / 1_000} s while waiting until ${what}.`, {
-        definite: false,
-      });
+      throw await unfinished(store, `Timed out after ${waitLimitMs / 1_000} s while waiting until ${what}.`);
     await sleep(pollMs);
   }
+}
+
+/** Creates the error of a step that cannot finish. It names what is down, partitioned or sold out at this moment. */
+export async function unfinished(store: TouredStore, what: string): Promise<LabError> {
+  const list = await withShop(store, (shop) => shop.products({ deadlineMs: 2_000 })).catch(() => undefined);
+  const isSoldOut = list?.kind === 'products' && list.products.every(({ quantity }) => quantity === 0);
+  const causes = [
+    ...store.services.filter(({ state }) => state !== 'running').map(({ name, state }) => `${name} is ${state}.`),
+    ...store.cuts.map(({ a, b }) => `${a} is partitioned from ${b}.`),
+    ...(isSoldOut ? ['Every toy is sold out. If restocking is off, restart the store with restocking on.'] : []),
+  ];
+  return new LabError('not-ready', [what, ...causes].join(' '), { definite: false });
 }

@@ -5,7 +5,7 @@ import {
   letShoppersIn,
   readStock,
   measureOutage,
-  waitLimitMs,
+  repair,
   servingOf,
   isolateLeader,
   toyOf,
@@ -17,7 +17,7 @@ import {
 export interface Step extends TourStep {
   /** Texts that replace the step's default ones if the replicated log is stored in PostgreSQL or etcd. */
   readonly onServer?: Partial<Omit<TourStep, 'id'>>;
-  /** Rejects if the store does not meet the step's preconditions. */
+  /** Resolves with `ok: false` only if the store has violated a guarantee. Rejects if the step cannot finish. */
   readonly run: (store: TouredStore) => Promise<TourResult>;
 }
 
@@ -25,8 +25,8 @@ export function tourOf({ isOnServer }: Pick<TouredStore, 'isOnServer'>): readonl
   return tourSteps.map((step) => (isOnServer ? { ...step, ...step.onServer } : step));
 }
 
-/** The steps of the tour, in order. Each leaves the store in a state in which any other step can run. */
-const tourSteps: readonly Step[] = [
+/** The steps of the tour, in order. Each assumes a store without faults. */
+const steps: readonly Step[] = [
   {
     id: 'buy',
     title: 'Buy a toy',
@@ -65,8 +65,7 @@ const tourSteps: readonly Step[] = [
       why: 'The replica reads the missing entries from the log server. It can lead again only when it has all of them.',
     },
     run: async (store) => {
-      await store.mend();
-      await store.waitUntilReady({ limitMs: waitLimitMs });
+      // The repair that precedes every step has restarted the replica.
       const entries = await untilAllHaveCaughtUp(store);
       return { ok: true, found: `Every replica is running and has applied all ${entries} entries.` };
     },
@@ -97,9 +96,9 @@ const tourSteps: readonly Step[] = [
     why: 'The catalog invalidates the toy in every cache before the sale is acknowledged, so no shopper sees stale stock.',
     run: async (store) => {
       await store.traffic.stop();
-      await store.waitUntilReady({ limitMs: waitLimitMs });
       const toy = await toyOf(store);
       await until(
+        store,
         `${toy} is in stock and in the cache`,
         async () => (await readStock(store, toy)) > 0 && (await servingOf(store, toy)) === 'hit',
       );
@@ -117,28 +116,29 @@ const tourSteps: readonly Step[] = [
     look: 'The lab looks up every order of the shoppers on every replica and checks the stock.',
     why: 'This checks the guarantees: no acknowledged order is lost or duplicated, and the stock matches the orders.',
     run: async (store) => {
-      const { check } = await store.traffic.stop();
-      await store.mend();
-      await store.waitUntilReady({ limitMs: waitLimitMs });
-      const report = await store.verify({ restWaitMs: waitLimitMs });
-      const problems = [
-        ...report.violations.map(({ detail }) => detail),
-        ...(check?.ok === false ? check.remarks : []),
-      ];
+      const { ok, remarks, checked, lost, doubled } = await store.traffic.checkAgain();
+      if (!ok) return { ok, found: remarks.join(' ') };
+      if (remarks.length > 0) throw new LabError('not-ready', remarks.join(' '), { definite: false });
+      const replicas = (await store.status()).services.filter(({ kind }) => kind === 'order');
+      const orders = Math.max(...replicas.map(({ orders }) => orders ?? 0));
       const shoppers =
-        check === null
-          ? ''
-          : ` Of the shoppers' ${check.checked} orders, ${check.lost} are lost and ${check.doubled} duplicated.`;
+        checked === 0 ? '' : ` Of the shoppers' ${checked} orders, ${lost} are lost and ${doubled} duplicated.`;
       return {
-        ok: problems.length === 0,
-        found:
-          problems.length === 0
-            ? `${report.orders} orders are the same on ${report.replicas.length} replicas, and the stock is right.${shoppers}`
-            : problems.join(' '),
+        ok,
+        found: `${orders} orders are the same on ${replicas.length} replicas, and the stock is right.${shoppers}`,
       };
     },
   },
 ];
+
+/** Every step repairs the store first, so the steps can run in any order and after any fault. */
+const tourSteps: readonly Step[] = steps.map((step) => ({
+  ...step,
+  run: async (store) => {
+    await repair(store);
+    return step.run(store);
+  },
+}));
 
 /** @throws LabError `invalid-command` if there is no such step */
 export function tourStep(id: string): Step {

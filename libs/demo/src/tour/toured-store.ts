@@ -8,20 +8,28 @@ export interface TouredStore {
   /** Whether processes can be paused. They cannot on Windows. */
   readonly canPause: boolean;
   readonly traffic: Traffic;
+  readonly services: readonly {
+    readonly name: string;
+    readonly state: string;
+    readonly spec: { readonly kind: string };
+  }[];
+  readonly cuts: readonly { readonly a: string; readonly b: string }[];
   kill(name: string): Promise<{ readonly name: string }>;
   pause(name: string): Promise<{ readonly name: string }>;
   cut(a: string, b: string): Promise<{ readonly cut: readonly { readonly a: string }[] }>;
+  fault(name: string, request: { readonly kind: 'clear' }): Promise<unknown>;
   mend(): Promise<unknown>;
   waitUntilReady(options: { readonly limitMs: number }): Promise<unknown>;
-  status(): Promise<{ readonly services: readonly { readonly kind: string; readonly appliedIndex?: number | null }[] }>;
+  status(): Promise<{
+    readonly services: readonly {
+      readonly kind: string;
+      readonly appliedIndex?: number | null;
+      readonly orders?: number | null;
+    }[];
+  }>;
   explain(product: string): Promise<{
     readonly frontends: readonly (
       { readonly kind: 'explained'; readonly wouldServe: string } | { readonly kind: 'silent' }
     )[];
-  }>;
-  verify(options: { readonly restWaitMs: number }): Promise<{
-    readonly orders: number | null;
-    readonly replicas: readonly unknown[];
-    readonly violations: readonly { readonly detail: string }[];
   }>;
 }

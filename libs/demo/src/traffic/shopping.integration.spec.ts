@@ -31,3 +31,34 @@ it('the simulated shoppers order another toy when the chosen toy has been remove
   expect(shopping.acknowledged.length).toBeGreaterThan(0);
   expect(shopping.record.view(performance.now()).totals.unplaced).toBe(0);
 }, 60_000);
+
+it.each([
+  ['orders', 'POST', 'GET'],
+  ['reads', 'GET', 'POST'],
+])(
+  'the simulated shoppers send their other requests while all the %s that they may send are waiting',
+  async (_kind, held, served) => {
+    const waitingMax = 128;
+    const counts = { waiting: 0, servedMeanwhile: 0 };
+    const toy = { name: 'tux', price: 1, quantity: 9 };
+    const server = createServer((request, response) => {
+      const send = (data: object): void =>
+        void response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ data }));
+      if (request.url?.split('?')[0] === '/products') return send([toy]);
+      if (request.method === held) return void (counts.waiting += 1);
+      send(served === 'GET' ? toy : { order_number: 0 });
+      if (counts.waiting === waitingMax && (counts.servedMeanwhile += 1) === 20) shopping.abandon();
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+    // The run ends before the first waiting request times out.
+    const shopping: Shopping = new Shopping([url], { perSecond: 200, orderShare: 0.5, seconds: 10 });
+    await shopping.finished;
+    server.close().closeAllConnections();
+
+    expect(counts.waiting).toBe(waitingMax);
+    expect(counts.servedMeanwhile).toBeGreaterThanOrEqual(20);
+  },
+  60_000,
+);

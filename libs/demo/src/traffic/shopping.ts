@@ -22,7 +22,10 @@ export interface AcknowledgedOrder extends OrderContent {
 
 /** How often due requests are sent. Each poll sends all that are due, so late timers do not lower the rate. */
 const arrivalPollMs = 5;
-/** The maximum number of requests in flight. Requests that are due beyond it are skipped. */
+/**
+ * The maximum number of orders in flight, and of reads. Requests that are due beyond it are skipped. The two are counted
+ * separately, so that orders that wait for a leader do not stop the reads.
+ */
 const inFlightMax = 128;
 const retryDelayMs = 25;
 const callDeadlineMs = 12_000;
@@ -44,7 +47,8 @@ export class Shopping {
   private readonly stores: readonly StoreClient[];
   private readonly stop = new AbortController();
   private readonly giveUp = new AbortController();
-  private readonly inFlight = new Set<Promise<void>>();
+  private readonly orders = new Set<Promise<void>>();
+  private readonly reads = new Set<Promise<void>>();
   private readonly soldOutAtMs = new Map<string, number>();
   private toys: readonly string[] = [];
   private turn = 0;
@@ -54,10 +58,10 @@ export class Shopping {
     readonly wish: TrafficSettings,
   ) {
     // Every request in flight adds an abort listener.
-    setMaxListeners(inFlightMax, this.giveUp.signal);
+    setMaxListeners(2 * inFlightMax, this.giveUp.signal);
     this.record = new ShoppingRecord(this.startedAtMs);
     this.transports = urls.map(
-      (baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: inFlightMax }),
+      (baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: 2 * inFlightMax }),
     );
     this.stores = this.transports.map((transport) => new StoreClient(transport, { sessionId: 'lab-shoppers' }));
     this.finished = this.shop();
@@ -94,15 +98,16 @@ export class Shopping {
       if (this.toys.length === 0) this.toys = await this.fetchToys();
       const due = arrivedAfter(performance.now() - this.startedAtMs, this.wish);
       for (; arrived < due; arrived += 1) {
-        if (this.inFlight.size >= inFlightMax || this.toys.length === 0) continue;
-        const visit = isOrder(arrived, this.wish) ? this.order() : this.queryProduct();
-        this.inFlight.add(visit);
-        void visit.finally(() => this.inFlight.delete(visit));
+        const inFlight = isOrder(arrived, this.wish) ? this.orders : this.reads;
+        if (inFlight.size >= inFlightMax || this.toys.length === 0) continue;
+        const visit = inFlight === this.orders ? this.order() : this.queryProduct();
+        inFlight.add(visit);
+        void visit.finally(() => inFlight.delete(visit));
       }
       await sleep(arrivalPollMs);
     }
     this.record.end(performance.now());
-    await Promise.all(this.inFlight);
+    await Promise.all([...this.orders, ...this.reads]);
     await Promise.all(this.transports.map((transport) => transport.close()));
   }
 

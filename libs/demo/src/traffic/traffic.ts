@@ -13,8 +13,14 @@ export interface TrafficPorts {
   readonly urls: readonly string[];
   /** Creates a check that verifies each order once, while more are being placed. */
   readonly runningCheck: () => { look(acknowledged: readonly AcknowledgedOrder[]): Promise<TrafficCheck> };
-  /** Checks all orders and every invariant once the store is idle. Never rejects. */
-  readonly checkAll: (acknowledged: readonly AcknowledgedOrder[]) => Promise<TrafficCheck>;
+  /**
+   * Checks all orders and every invariant once the store is idle. If it cannot finish, it resolves to a check of the kind
+   * `running`, which includes the `earlier` findings. Never rejects.
+   */
+  readonly checkAll: (
+    acknowledged: readonly AcknowledgedOrder[],
+    earlier: TrafficCheck | null,
+  ) => Promise<TrafficCheck>;
   /** Finds the leader of the order replicas. */
   readonly whoLeads: () => Promise<{ readonly name: string; readonly term: number } | undefined>;
 }
@@ -26,7 +32,8 @@ const checkEveryMs = 1_500;
 export class Traffic {
   private shopping: Shopping | undefined;
   private isBusy = false;
-  private check: TrafficCheck | null = null;
+  private runningCheck: TrafficCheck | null = null;
+  private finalCheck: TrafficCheck | null = null;
   private ended: Promise<void> = Promise.resolve();
 
   constructor(private readonly ports: TrafficPorts) {}
@@ -36,7 +43,7 @@ export class Traffic {
     if (this.isBusy)
       throw new LabError('already-running', 'Shoppers are already running. Stop them first. Nothing was changed.');
     this.isBusy = true;
-    this.check = null;
+    this.runningCheck = this.finalCheck = null;
     this.shopping = new Shopping(this.ports.urls, settings);
     this.ended = this.accompany(this.shopping);
   }
@@ -48,6 +55,16 @@ export class Traffic {
     return this.view();
   }
 
+  /** Stops the shoppers, and checks their orders and every invariant now, even if they have been checked before. */
+  async checkAgain(): Promise<TrafficCheck> {
+    await this.stop();
+    const { shopping } = this;
+    const earlier = this.finalCheck?.ok === false ? this.finalCheck : this.runningCheck;
+    const check = await this.ports.checkAll(shopping?.acknowledged ?? [], earlier);
+    if (shopping !== undefined && shopping === this.shopping) this.finalCheck = check;
+    return check;
+  }
+
   /** Aborts the requests in flight and skips the remaining checks. Call this when the store is stopping. */
   async abandon(): Promise<void> {
     this.shopping?.abandon();
@@ -56,13 +73,13 @@ export class Traffic {
 
   view(): TrafficView {
     const nowMs = performance.now();
-    const { shopping, check } = this;
+    const { shopping } = this;
     return {
       state: !this.isBusy ? 'idle' : shopping?.isOpen === true ? 'shopping' : 'leaving',
       wish: shopping?.wish ?? null,
       remainingMs: shopping?.remainingMs ?? 0,
       ...(shopping?.record ?? new ShoppingRecord(nowMs)).view(nowMs),
-      check,
+      check: this.finalCheck ?? this.runningCheck,
     };
   }
 
@@ -82,7 +99,7 @@ export class Traffic {
 
   private async accompany(shopping: Shopping): Promise<void> {
     await Promise.all([shopping.finished, this.watchLeader(shopping), this.checkMeanwhile(shopping)]);
-    if (!shopping.isAbandoned) this.check = await this.ports.checkAll(shopping.acknowledged);
+    if (!shopping.isAbandoned) this.finalCheck = await this.ports.checkAll(shopping.acknowledged, this.runningCheck);
     this.isBusy = false;
   }
 
@@ -101,7 +118,7 @@ export class Traffic {
     const check = this.ports.runningCheck();
     while (shopping.isOpen) {
       await sleep(Math.min(checkEveryMs, shopping.remainingMs));
-      this.check = await check.look(shopping.acknowledged);
+      this.runningCheck = await check.look(shopping.acknowledged);
     }
   }
 }

@@ -10,6 +10,13 @@ import type { LocalStore } from '../store/local-store.js';
 import { startStore } from '../store/start-store.js';
 import { stopOnHangUp } from './stop-on-hang-up.js';
 
+const conclusions = {
+  held: 'Every guarantee held.',
+  violated: 'A guarantee was violated.',
+  unfinished: 'The tour could not finish.',
+} as const;
+type Outcome = keyof typeof conclusions;
+
 /**
  * Starts a temporary store, runs the guided tour unattended, and reports whether every guarantee held. Resolves to the
  * exit code.
@@ -25,8 +32,8 @@ export async function demo({ log }: { readonly log: (line: string) => void }): P
   });
   stopOnHangUp(interrupts, () => store, log);
   const { signal } = interrupts;
-  const interrupted = once(signal, 'abort').then(() => false);
-  let hasPassed = false;
+  const interrupted = once(signal, 'abort').then((): Outcome => 'unfinished');
+  let outcome: Outcome = 'unfinished';
   try {
     log('Starting a store …');
     const onStarting = (starting: LocalStore): void => {
@@ -34,17 +41,17 @@ export async function demo({ log }: { readonly log: (line: string) => void }): P
       if (signal.aborted) void starting.stop();
     };
     const started = await startStore({ dataDir, faults: true, env: { RESTOCK: 'on' }, onStarting });
-    hasPassed = await Promise.race([runTour(started, { log, signal }), interrupted]);
+    outcome = await Promise.race([runTour(started, { log, signal }), interrupted]);
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
     await store?.stop();
   }
-  if (!hasPassed && !signal.aborted) {
-    log(`\nA guarantee was violated. The logs and data of the processes are in ${dataDir}.`);
+  if (outcome !== 'held' && !signal.aborted) {
+    log(`\n${conclusions[outcome]} The logs and data of the processes are in ${dataDir}.`);
     return 1;
   }
-  if (hasPassed) log('\nEvery guarantee held.');
+  if (outcome === 'held') log(`\n${conclusions.held}`);
   await rm(dataDir, { recursive: true, force: true });
   return interrupts.exitCode ?? 0;
 }
@@ -55,19 +62,19 @@ function temporaryFolder(): Promise<string> {
   return isInImage() ? createIn(tmpdir()).catch(() => createIn(imageDataDir)) : createIn(tmpdir());
 }
 
-/** Runs the steps of the tour until one fails. Returns whether all of them succeeded. */
+/** Runs the steps of the tour until one finds a violation or cannot finish. */
 async function runTour(
   store: LocalStore,
   { log, signal }: { readonly log: (line: string) => void; readonly signal: AbortSignal },
-): Promise<boolean> {
+): Promise<Outcome> {
   for (const page of store.pageUrls) log(`Watch it: ${page}`);
   for (const [offset, { title, look: hint, why, run }] of tourOf(store).entries()) {
     log(`\n${offset + 1}. ${title}\n   ${hint}`);
-    const { ok, found } = await run(store).catch((error: unknown) => ({ ok: false, found: messageOf(error) }));
+    const { ok, found } = await run(store).catch((error: unknown) => ({ ok: undefined, found: messageOf(error) }));
     // The result of a step is meaningless if the store was being stopped, so it is not reported.
-    if (signal.aborted) return false;
-    log(`   ${ok ? '✓' : '✗'} ${found}\n   ${why}`);
-    if (!ok) return false;
+    if (signal.aborted) return 'unfinished';
+    log(ok === undefined ? `   ${found}` : `   ${ok ? '✓' : '✗'} ${found}\n   ${why}`);
+    if (ok !== true) return ok === undefined ? 'unfinished' : 'violated';
   }
-  return true;
+  return 'held';
 }

@@ -353,6 +353,16 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect(out.join()).toContain('where order 1 should be');
   });
 
+  it('fails verify if the check could not finish, but does not call that a violation', async () => {
+    const violations = [{ invariant: 'at-rest', subject: 'store', detail: 'no replica is the leader' }];
+
+    const { exitCode, out } = await run(['verify'], { ...report, ok: false, violations });
+
+    expect(exitCode).toBe(1);
+    expect(out.join()).toContain('The check could not finish:\n  no replica is the leader');
+    expect(out.join()).not.toMatch(/violation|Every invariant holds/);
+  });
+
   it('fails verify when some replicas were not checked, unless --allow-unchecked is given', async () => {
     const unchecked = [{ name: 'order-1', state: 'dead' }];
     const violations = [{ invariant: 'all-checked', subject: 'order-1', detail: 'It is dead.' }];

@@ -7,6 +7,7 @@ import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { differenceLines } from '../observation/shop-settings.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
+import { isUnfinished } from '../verification/violation.js';
 
 const hashDigitsShown = 12;
 
@@ -122,12 +123,18 @@ export function verifyTables(report: VerifyReport): string {
 }
 
 function verdictLines({ ok, orders, replicas, unchecked = [], violations }: VerifyReport): string {
-  const broken = violations.filter(({ invariant }) => invariant !== 'all-checked');
+  const broken = violations.filter((violation) => !isUnfinished(violation));
+  const reasons = violations.filter(({ invariant }) => invariant === 'at-rest');
   const where = unchecked.length === 0 ? '' : ' on what was checked';
+  const lines = [
+    ...(broken.length === 0 ? [] : [`${counted(broken.length, 'violation')}:`]),
+    ...broken.map(({ invariant, subject, detail }) => `  ${invariant}, ${subject}: ${detail}`),
+    ...(reasons.length === 0 ? [] : ['The check could not finish:']),
+    ...reasons.map(({ detail }) => `  ${detail}`),
+  ];
   const found =
-    broken.length === 0
-      ? `Every invariant holds${where}: ${counted(orders, 'order')} on ${counted(replicas.length, 'replica')}.`
-      : `${counted(broken.length, 'violation')}:\n${broken.map(({ invariant, subject, detail }) => `  ${invariant}, ${subject}: ${detail}`).join('\n')}`;
+    lines.join('\n') ||
+    `Every invariant holds${where}: ${counted(orders, 'order')} on ${counted(replicas.length, 'replica')}.`;
   if (unchecked.length === 0) return found;
   const missing = `Not checked: ${unchecked.map(({ name, state }) => `${name} (${state})`).join(', ')}.`;
   const advice = ok

@@ -48,13 +48,11 @@ export function replicaPorts(
   return {
     whoLeads: findLeader,
     runningCheck: () => new RunningCheck(ordersFrom),
-    async checkAll(acknowledged) {
-      try {
-        return finalCheck(await verify(acknowledged), acknowledged.length);
-      } catch (error) {
-        const why = `The orders could not be checked: ${messageOf(error)}`;
-        return { kind: 'whole', checked: 0, lost: 0, doubled: 0, remarks: [why], ok: false };
-      }
+    async checkAll(acknowledged, earlier) {
+      const report = await verify(acknowledged).catch((error: unknown) => ({
+        violations: [{ invariant: 'at-rest' as const, subject: 'store', detail: messageOf(error) }],
+      }));
+      return finalCheck(report, acknowledged.length, earlier);
     },
   };
 }

@@ -52,14 +52,11 @@ describe('the check for lost and duplicated orders after simulated traffic', () 
     expect(
       finalCheck(
         {
-          ok: false,
-          orders: 9,
-          replicas: [],
-          products: [],
           unchecked: [{ name: 'order-3', state: 'dead' }],
           violations: [lacks('order-1'), lacks('order-2')],
         },
         9,
+        null,
       ),
     ).toEqual({
       kind: 'whole',
@@ -68,6 +65,35 @@ describe('the check for lost and duplicated orders after simulated traffic', () 
       doubled: 0,
       remarks: ['order-1!', 'order-2!', 'order-3 is dead: its copy was not checked.'],
       ok: false,
+    });
+  });
+
+  const busy = { invariant: 'at-rest', subject: 'store', detail: 'no replica is the leader' } as const;
+  const clean = { kind: 'running', checked: 7, lost: 0, doubled: 0, remarks: [], ok: true } as const;
+
+  it('finds no problem if it cannot finish, and counts only the orders that were checked under load', () => {
+    expect(finalCheck({ violations: [busy] }, 9, clean)).toEqual({
+      ...clean,
+      remarks: ['Not finished: no replica is the leader.'],
+    });
+  });
+
+  it('reports a violation that it finds although it cannot finish', () => {
+    const stock = { invariant: 'stock-conservation', subject: 'tux', detail: 'The stock is -1.' } as const;
+
+    expect(finalCheck({ violations: [busy, stock] }, 9, clean)).toMatchObject({
+      ok: false,
+      remarks: ['The stock is -1.', 'Not finished: no replica is the leader.'],
+    });
+  });
+
+  it('does not forget an order that was lost under load if it cannot finish', () => {
+    const lost = { ...clean, lost: 1, remarks: ['Order 4 is lost.'], ok: false };
+
+    expect(finalCheck({ violations: [busy] }, 9, lost)).toMatchObject({
+      ok: false,
+      lost: 1,
+      remarks: ['Order 4 is lost.', 'Not finished: no replica is the leader.'],
     });
   });
 });

@@ -2,6 +2,7 @@ import type { OrderView, TrafficCheck } from '@toystore/contracts';
 import { shoppersName } from '@toystore/demo/traffic';
 import { acknowledgedViolations, duplicateViolations, type AcknowledgedOrder } from './acknowledged-orders.js';
 import type { VerifyReport } from './verify-report.js';
+import { isUnfinished } from './violation.js';
 
 const remarksMax = 5;
 
@@ -51,23 +52,36 @@ export class RunningCheck {
   }
 }
 
-/** Summarizes what `verify` found about the simulated shoppers' orders. */
-export function finalCheck({ violations, unchecked = [], ok }: VerifyReport, checked: number): TrafficCheck {
-  const broken = violations.filter(({ invariant }) => invariant === 'acknowledged-orders');
-  const doubled = broken.filter(({ subject }) => subject === shoppersName).length;
+/**
+ * Summarizes what `verify` found about the simulated shoppers' orders. If it could not finish, the result of the
+ * `earlier` check stands, and the remarks give the reasons.
+ */
+export function finalCheck(
+  { violations, unchecked = [] }: Pick<VerifyReport, 'violations' | 'unchecked'>,
+  checked: number,
+  earlier: TrafficCheck | null,
+): TrafficCheck {
+  const broken = violations.filter((violation) => !isUnfinished(violation));
+  const reasons = violations.filter(isUnfinished).map(({ detail }) => `Not finished: ${detail.replace(/\.$/, '')}.`);
+  const standing = reasons.length > 0 ? earlier : null;
+  const ofOrders = broken.filter(({ invariant }) => invariant === 'acknowledged-orders');
+  const doubled = ofOrders.filter(({ subject }) => subject === shoppersName).length;
   // Every replica that lacks an order reports its own violation, so they are counted per replica.
   const lackedBy = new Map<string, number>();
-  for (const { subject } of broken)
+  for (const { subject } of ofOrders)
     if (subject !== shoppersName) lackedBy.set(subject, (lackedBy.get(subject) ?? 0) + 1);
+  const remarks = new Set([
+    ...broken.map(({ detail }) => detail),
+    ...(standing?.remarks ?? []),
+    ...unchecked.map(({ name, state }) => `${name} is ${state}: its copy was not checked.`),
+    ...reasons,
+  ]);
   return {
-    kind: 'whole',
-    checked,
-    lost: Math.max(0, ...lackedBy.values()),
-    doubled,
-    remarks: [
-      ...violations.map(({ detail }) => detail),
-      ...unchecked.map(({ name, state }) => `${name} is ${state}: its copy was not checked.`),
-    ].slice(0, remarksMax),
-    ok,
+    kind: reasons.length > 0 ? 'running' : 'whole',
+    checked: reasons.length > 0 ? (earlier?.checked ?? 0) : checked,
+    lost: Math.max(standing?.lost ?? 0, ...lackedBy.values()),
+    doubled: Math.max(standing?.doubled ?? 0, doubled),
+    remarks: [...remarks].slice(0, remarksMax),
+    ok: broken.length === 0 && standing?.ok !== false,
   };
 }

@@ -237,6 +237,34 @@ describe('judgeStore, which checks the consistency of orders and stock', () => {
     },
   );
 
+  describe('if a replica lacks the newest order', () => {
+    const dead = (...names: string[]) => names.map((name) => ({ name, state: 'dead' as const }));
+    const lagging = (name: string, role: OrderAudit['role'] = 'follower') =>
+      replica(name, { audit: { role, orders: 2, soldDigest: '0f' }, orders: placed.slice(0, 2) });
+    const findings = (store: Partial<RestingStore>, lines = ['2,tux,2,k2']) =>
+      judgeStore({ ...sound, ...store }, records(lines), { allowUnchecked: true }).violations.map(
+        ({ invariant }) => invariant,
+      );
+
+    it.each(['follower', 'leader'] as const)('cannot finish if only that %s is running', (role) => {
+      const store = { replicas: [lagging('order-1', role)], unchecked: dead('order-2', 'order-3') };
+
+      expect(findings(store)).toEqual(['at-rest']);
+    });
+
+    it('still reports an order that the only running replica has changed', () => {
+      const store = { replicas: [lagging('order-1')], unchecked: dead('order-2', 'order-3') };
+
+      expect(findings(store, ['1,fox,1,k1', '2,tux,2,k2'])).toEqual(['at-rest', 'acknowledged-orders']);
+    });
+
+    it('reports the order as lost if a majority lacks it', () => {
+      const store = { replicas: [lagging('order-1'), lagging('order-2', 'leader')], unchecked: dead('order-3') };
+
+      expect(new Set(findings(store))).toEqual(new Set(['orders-are-sales', 'acknowledged-orders']));
+    });
+  });
+
   it('reports that a store with orders in progress is too busy for a full check, but still checks that its stock adds up', () => {
     const report = judgeStore({
       kind: 'at-work',

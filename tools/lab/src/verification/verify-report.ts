@@ -1,11 +1,11 @@
-import type { OrderAudit } from '@toystore/contracts';
+import type { CatalogAudit, OrderAudit } from '@toystore/contracts';
 import { acknowledgedViolations, duplicateViolations, type AcknowledgedOrder } from './acknowledged-orders.js';
 import { copyViolations } from './catalog-copies.js';
 import { numberViolations } from './dense-numbers.js';
 import { salesViolations } from './orders-are-sales.js';
 import { agreementViolations } from './replicas-agree.js';
 import { checkProduct, stockViolations, type ProductVerdict } from './stock-conservation.js';
-import type { StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
+import type { ReplicaSnapshot, StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
 import type { Violation } from './violation.js';
 
 /** The result of the `lab verify` command. */
@@ -38,6 +38,7 @@ export function judgeStore(
     case 'at-rest': {
       const { catalog, copies = [], replicas } = snapshot;
       const products = catalog.products.map(checkProduct);
+      const mayLag = replicas.length <= unchecked.length;
       return report(
         products,
         replicas.map(({ audit }) => audit),
@@ -49,8 +50,7 @@ export function judgeStore(
           ...copyViolations(copies),
           ...replicas.flatMap((replica) => [
             ...numberViolations(replica),
-            ...salesViolations(catalog, replica),
-            ...acknowledgedViolations(acknowledged, replica),
+            ...orderViolations(replica, { catalog, acknowledged, mayLag }),
           ]),
           ...duplicateViolations(acknowledged),
         ],
@@ -71,6 +71,26 @@ export function judgeStore(
       ]);
     }
   }
+}
+
+/**
+ * Compares a replica's orders with the sales and the acknowledged orders. Without a majority, the newest orders may be
+ * only on the replicas that are down, so a replica that lacks them proves no loss.
+ */
+function orderViolations(
+  replica: ReplicaSnapshot,
+  {
+    catalog,
+    acknowledged,
+    mayLag,
+  }: { readonly catalog: CatalogAudit; readonly acknowledged: readonly AcknowledgedOrder[]; readonly mayLag: boolean },
+): readonly Violation[] {
+  const { replica: name, orders } = replica.audit;
+  if (!mayLag || orders >= catalog.soldDebits)
+    return [...salesViolations(catalog, replica), ...acknowledgedViolations(acknowledged, replica)];
+  const detail = `${name} has ${orders} of ${catalog.soldDebits} orders, and the others may be on the replicas that are down`;
+  const applied = acknowledged.filter(({ number }) => number < orders);
+  return [{ invariant: 'at-rest', subject: 'store', detail }, ...acknowledgedViolations(applied, replica)];
 }
 
 function lostFilesViolations({ lostFiles = [] }: StoreSnapshot): readonly Violation[] {

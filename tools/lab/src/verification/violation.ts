@@ -23,3 +23,8 @@ export interface Violation {
   readonly subject: string;
   readonly detail: string;
 }
+
+/** Whether the finding only says that the check could not finish. It then proves nothing against the store. */
+export function isUnfinished({ invariant }: Violation): boolean {
+  return invariant === 'at-rest' || invariant === 'all-checked';
+}
