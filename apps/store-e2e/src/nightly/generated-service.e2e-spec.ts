@@ -4,8 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
+import type { ProductList, ProductView } from '@toystore/contracts';
 import { findFreeBasePort } from '@toystore/lab';
 import { buildInputs, copyCheckout } from '@toystore/packing/checkout-copy';
 import { namedBlock } from '../named-block.js';
@@ -57,6 +58,14 @@ async function untilPrinted(command: Command, text: string): Promise<void> {
 }
 
 const getToy = (port: number, name = 'tux'): Promise<Response> => fetch(`http://127.0.0.1:${port}/toys/${name}`);
+
+const recipe = (name: string): string => namedBlock(name);
+const write = (path: string, text: string): void => {
+  mkdirSync(dirname(join(copy, path)), { recursive: true });
+  writeFileSync(join(copy, path), text);
+};
+const edit = (path: string, change: (text: string) => string): void =>
+  write(path, change(readFileSync(join(copy, path), 'utf8')));
 
 beforeAll(async () => {
   copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-generator-')));
@@ -110,15 +119,63 @@ describe('a generated service [needs a POSIX shell]', () => {
   });
 });
 
-describe('the recipes for contributors [needs a POSIX shell]', () => {
-  const recipe = (name: string): string => namedBlock(name);
-  const write = (path: string, text: string): void => {
-    mkdirSync(dirname(join(copy, path)), { recursive: true });
-    writeFileSync(join(copy, path), text);
-  };
-  const edit = (path: string, change: (text: string) => string): void =>
-    write(path, change(readFileSync(join(copy, path), 'utf8')));
+describe('the recipe for a route that shows toys [needs a POSIX shell]', () => {
+  const fileOf = (role: string): string => `apps/frontend/src/related/related.${role}.ts`;
+  const testFile = fileOf('controller.integration.spec');
+  const moduleFile = fileOf('module');
+  const brokenModule = (): string => recipe('related-module').replace('[ProductsModule]', '[ProductsModule].slice(1)');
 
+  beforeAll(async () => {
+    const npmSettings = Object.entries(process.env).filter(([name]) => /^npm_config_(registry|cache)$/i.test(name));
+    write('generate.sh', recipe('nest-generate'));
+    const generated = await run('sh -e generate.sh', Object.fromEntries(npmSettings) as Record<string, string>);
+    expect(generated).toMatchObject({ status: 0 });
+    await expectSuccess('nx run frontend:build');
+  });
+
+  beforeEach(() => {
+    write(fileOf('controller'), recipe('related-controller'));
+    write(moduleFile, recipe('related-module'));
+    write(testFile, recipe('related-test'));
+  });
+
+  it('passes nx test, which names the files that it left out', async () => {
+    const output = expect.stringMatching(/Tests: +1 passed[^]*Left out: typed-client.*npx nx integration frontend/);
+
+    expect(await run('nx test frontend related typed-client')).toEqual({ status: 0, output });
+  });
+
+  it.each([
+    ['a wrong expectation', testFile, () => recipe('related-test').replace('95 }] }', '94 }] }'), 'toMatchObject'],
+    ['a broken injection', moduleFile, brokenModule, "Nest can't resolve dependencies"],
+  ])('fails nx test with %s', async (_, file, text, reason) => {
+    write(file, text());
+
+    expect(await run('nx test frontend related')).toEqual({ status: 1, output: expect.stringContaining(reason) });
+  });
+
+  it('is served once a broken injection is fixed, and shows the stock after each sale', async () => {
+    write(moduleFile, brokenModule());
+    const serve = start('nx run-many -t serve -p frontend,order,catalog');
+    await untilPrinted(serve, 'It starts again when you save a source file');
+    write(moduleFile, recipe('related-module'));
+    await untilPrinted(serve, 'The toy store is open');
+    const store = `http://127.0.0.1:${ports.PORT}`;
+    const closest = async (): Promise<ProductView> =>
+      ((await (await fetch(`${store}/products/tux/related`)).json()) as ProductList).data[0] as ProductView;
+    const { name, quantity } = await closest();
+
+    await fetch(`${store}/orders`, { method: 'POST', body: JSON.stringify({ name, quantity: 5 }) });
+
+    expect(await closest()).toMatchObject({ name, quantity: quantity - 5 });
+    expect((await fetch(`${store}/products/no-such-toy/related`)).status).toBe(404);
+  });
+
+  // Later tests expect an empty store.
+  afterAll(() => rmSync(join(copy, 'data/var'), { recursive: true, force: true }));
+});
+
+describe('the recipes for contributors [needs a POSIX shell]', () => {
   it('put a service behind the frontend, and add a field to products', async () => {
     write('libs/contracts/src/reviews/review.ts', recipe('contract'));
     edit('libs/contracts/src/index.ts', (text) => `${text}export { Review } from './reviews/review.js';`);

@@ -1,6 +1,7 @@
+import { execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, jest } from '@jest/globals';
-import { taskGraph } from '../task-graph.js';
+import { taskGraph, workspace } from '../task-graph.js';
 
 jest.setTimeout(400_000);
 
@@ -14,6 +15,26 @@ describe('the task graph of Nx', () => {
 
     expect(tests).toEqual(expect.arrayContaining(['raft:test', 'frontend:test', 'lab:test']));
     expect(tests.sort()).toEqual(projects.map(([name]) => `${name}:test`).sort());
+  });
+
+  it.each([
+    ['apps/frontend', 'frontend', 'test'],
+    ['apps/order', 'order', 'test'],
+    ['apps/catalog', 'catalog', 'test'],
+    ['libs/cache', 'cache', 'integration'],
+  ])('runs each test of %s once, and those of its routes in %s:%s', (folder, project, routeTarget) => {
+    const filesOf = (command: string): string[] =>
+      execSync(`npx ${command} --listTests`, { cwd: workspace, encoding: 'utf8', stdio: 'pipe' })
+        .split(/\r?\n/)
+        .filter((line) => /^\S+\.spec\.ts$/.test(line));
+    const filesIn = (target: string): string[] =>
+      filesOf(`nx run ${project}:${target} --skipNxCache --excludeTaskDependencies`);
+    const files = { test: filesIn('test'), integration: filesIn('integration') };
+
+    expect(Object.values(files).flat().sort()).toEqual(filesOf(`jest -c ${folder}/jest.config.js`).sort());
+    expect(files).toMatchObject({
+      [routeTarget]: expect.arrayContaining([expect.stringMatching(/module\.integration\.spec\.ts$/)]),
+    });
   });
 
   it('has no TypeScript project that is missing from the root tsconfig.json, which npm test checks', async () => {
