@@ -33,7 +33,7 @@ describe('the task graph of Nx', () => {
 
     expect(Object.values(files).flat().sort()).toEqual(filesOf(`jest -c ${folder}/jest.config.js`).sort());
     expect(files).toMatchObject({
-      [routeTarget]: expect.arrayContaining([expect.stringMatching(/module\.integration\.spec\.ts$/)]),
+      [routeTarget]: expect.arrayContaining([expect.stringMatching(/\.(module|interceptor)\.integration\.spec\.ts$/)]),
     });
   });
 
