@@ -64,7 +64,8 @@ export function rejectAtGate(
 }
 
 const slash = 0x2f;
-const trailingSlash = /^[^?]*\/(?:\?|$)/;
+/** Matches a target whose path ends with a slash. The root's only slash, as in `http://host/`, is not a trailing one. */
+const trailingSlash = /^(?:https?:\/\/[^/?]+)?\/[^?]*\/(?:\?|$)/i;
 
 const notOriginForm: Rejection = { code: 'bad-request', detail: 'The request path must start with a slash.' };
 
