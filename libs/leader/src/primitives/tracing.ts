@@ -15,6 +15,8 @@ import {
 
 /** The maximum length, in characters, of the trace headers that are stored in the log. */
 const storedLengthMax = 1024;
+/** Sentry's propagator derives `baggage` from the span alone, and repeats the fields that the client has sent. */
+const baggageName = /baggage|^uberctx-/i;
 const suppressedContext = rootContext.setValue(suppressionKey, true);
 
 export interface SpanOptions<T> {
@@ -71,13 +73,13 @@ function exceptionOf(error: Error, stackOf = ({ stack }: Error) => stack): Error
  */
 export function currentStorableTrace(): Record<string, string> | undefined {
   const span = activeContext().getValue(spanKey);
-  // The context contains only the span, so a propagator has no baggage to write, regardless of its header names.
+  // The context contains only the span, so a propagator cannot write the context's baggage under any header name.
   return span === undefined ? undefined : storableTrace(headersOf(rootContext.setValue(spanKey, span)));
 }
 
 /** Returns the trace headers as they are stored in the log, or undefined if there are none or they are too long. */
 export function storableTrace(headers: object): Record<string, string> | undefined {
-  const kept = Object.entries(headers).filter(([, value]) => typeof value === 'string');
+  const kept = Object.entries(headers).filter(([name, value]) => typeof value === 'string' && !baggageName.test(name));
   return kept.length > 0 && JSON.stringify(kept).length <= storedLengthMax ? Object.fromEntries(kept) : undefined;
 }
 

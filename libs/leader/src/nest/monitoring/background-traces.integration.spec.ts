@@ -109,4 +109,20 @@ describe('the trace headers that are stored in the replicated log', () => {
 
     expect(kept).toEqual({ 'x-trace': '1' });
   });
+
+  it("exclude the baggage that a propagator derives from the span, as Sentry's does", () => {
+    propagation.disable();
+    propagation.setGlobalPropagator({
+      inject: (_from, carrier, setter) => {
+        setter.set(carrier, 'sentry-trace', '1');
+        setter.set(carrier, 'baggage', 'sentry-user_id=ann');
+      },
+      extract: (into) => into,
+      fields: () => [],
+    });
+
+    const kept = tracer.startActiveSpan('request', () => currentStorableTrace());
+
+    expect(kept).toEqual({ 'sentry-trace': '1' });
+  });
 });
