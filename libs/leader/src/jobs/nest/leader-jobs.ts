@@ -151,6 +151,7 @@ export class LeaderJobs {
    * aborted. An error of the statement is rethrown as it is, unless it shows that the connection is the wrong one.
    *
    * @throws `InvalidJobRequestError` if the options are invalid, or this one-off run has started with other data.
+   * @throws `InvalidOptionsError` if `transaction` is in another database, or a role lacks a privilege for it.
    * @throws `UnknownJobError` if neither this instance nor the group knows the handler.
    * @throws `JobRefusedError` if the request cannot be carried out at present.
    * @throws `NoLeaderError` if neither a leader nor the log's server accepted the request. Nothing was changed.

@@ -6,8 +6,9 @@ import { afterTest } from '../../../test/after-test.js';
 import { postgres } from '../../engines/postgres/index.js';
 import { singleProcess } from '../../group/options/single-process.js';
 import type { SoleGroupOptions } from '../../nest/leader-module-options.js';
+import { publicMessage } from '../../nest/http/public-text.js';
 import { LeaderModule } from '../../nest/leader.module.js';
-import { InvalidJobRequestError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
+import { InvalidJobRequestError, type LeaderError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import { freePort } from '../../testing/free-port.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import type { JobRun } from '../job-views.js';
@@ -227,6 +228,26 @@ function stopPolling(): void {
     }
 
     for (const each of [own, ...others]) expect(await each.settled()).toEqual([]);
+  });
+
+  it("keeps the database's address and roles from the application's clients", async () => {
+    const url = await newDatabase();
+    await (await start(url)).stop();
+    const admin = await clientOf(url, 'DROP TABLE IF EXISTS quorumkit.quorumkit_inbox', 'CREATE ROLE hidden LOGIN');
+    await admin.query(
+      'GRANT USAGE ON SCHEMA quorumkit TO hidden; GRANT ALL ON ALL TABLES IN SCHEMA quorumkit TO hidden',
+    );
+    const limited = await start(asRole(url, 'hidden'));
+    const elsewhere = await start(await newDatabase());
+
+    for (const { jobs } of [limited, elsewhere]) {
+      const error = (await jobs
+        .unschedule('mail', 'ada', { transaction: admin })
+        .catch((thrown) => thrown)) as LeaderError;
+
+      expect(error.message).toMatch(/hidden|127\.0\.0\.1/);
+      expect(publicMessage(error)).not.toMatch(/hidden|127\.0\.0\.1|quorumkit/);
+    }
   });
 
   it('rethrows any other error of the statement, so that the application can repeat its transaction', async () => {

@@ -1,7 +1,7 @@
 import { type Inbox, type InboxRow, InboxUnavailableError } from '../../log-store/inbox.js';
 import type { SharedLog } from '../../log-store/shared-log.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
-import { InvalidJobRequestError, LeaderError, NoLeaderError } from '../../primitives/errors/leader-errors.js';
+import { InvalidOptionsError, LeaderError, NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
 import type { JobRequest } from '../core/job-request.js';
 import type { SideLog } from '../side-log.js';
@@ -72,7 +72,7 @@ export class RequestInbox {
     } catch (cause) {
       const problem = problemOf(cause);
       // Any other error stays as it is, because the application may repeat its transaction for certain codes.
-      throw problem === undefined ? cause : Object.assign(new InvalidJobRequestError(problem), { cause });
+      throw problem === undefined ? cause : Object.assign(this.setupError(problem), { cause });
     } finally {
       this.insertedAt = clock.now();
       this.pollIn(pollMsMin);
@@ -121,9 +121,14 @@ export class RequestInbox {
         return inbox as Inbox;
       });
     } catch (cause) {
-      if (cause instanceof InboxUnavailableError) throw new InvalidJobRequestError(cause.message);
+      if (cause instanceof InboxUnavailableError) throw this.setupError(cause.message);
       throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });
     }
+  }
+
+  /** The problem names the database or its roles, and clients receive the message of an `InvalidJobRequestError`. */
+  private setupError(problem: string): InvalidOptionsError {
+    return new InvalidOptionsError(`Group ${this.ports.group}`, [`${problem}. Nothing was changed.`]);
   }
 
   private pollIn(delayMs: number): void {
