@@ -222,4 +222,12 @@ describe('mainPackageName', () => {
 
     expect(names).toEqual(['shop', 'shop', 'shop']);
   });
+
+  it('skips a manifest that it cannot read', async () => {
+    const folder = await temporaryFolder('owner-');
+    mkdirSync(join(folder, 'dist', 'package.json'), { recursive: true });
+    writeFileSync(join(folder, 'package.json'), '{ "name": "shop" }');
+
+    expect(mainPackageName(join(folder, 'dist', 'main.js'))).toBe('shop');
+  });
 });

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseJsonFields } from '../../primitives/parse-json.js';
 
@@ -9,10 +9,18 @@ import { parseJsonFields } from '../../primitives/parse-json.js';
 export function mainPackageName(script: string | undefined = process.argv[1]): string | undefined {
   if (script === undefined) return undefined;
   for (let folder = resolve(script).replace(/[\\/]node_modules[\\/].*/, ''); ; folder = dirname(folder)) {
-    const file = join(folder, 'package.json');
-    // `trim` removes a byte order mark.
-    const { name } = existsSync(file) ? parseJsonFields(readFileSync(file, 'utf8').trim()) : {};
+    const name = nameIn(join(folder, 'package.json'));
     if (typeof name === 'string') return name;
     if (folder === dirname(folder)) return undefined;
+  }
+}
+
+function nameIn(manifest: string): unknown {
+  try {
+    // `trim` removes a byte order mark.
+    return parseJsonFields(readFileSync(manifest, 'utf8').trim())['name'];
+  } catch {
+    // The file is missing, or this process may not read it, as under the permission model of Node.js.
+    return undefined;
   }
 }
