@@ -44,6 +44,19 @@ describe("LruSlots, the cache's LRU map of entries,", () => {
     expect([visited, keysOf(slots)]).toEqual(['ade', 'de']);
   });
 
+  it('continues an iteration after the current entry is touched, as a second-chance policy does', () => {
+    const slots = filled(3, 'abc');
+    const spared = new Set('ab');
+    let visited = '';
+
+    for (const [key] of slots.entries()) {
+      visited += key;
+      if (spared.delete(key)) slots.touch(key);
+    }
+
+    expect(visited).toBe('abcab');
+  });
+
   it('evicts without iterating over a map, which would pass the places of all evicted keys', () => {
     const slots = filled(3, 'abc');
     const next = jest.spyOn(Object.getPrototypeOf(new Map().keys()) as Iterator<unknown>, 'next');

@@ -76,10 +76,16 @@ export class LruSlots<K, V> implements Slots<K, V> {
     this.ring.older = this.ring.newer = this.ring;
   }
 
-  /** Iterates over the entries, starting with the least recently used. Entries may be deleted meanwhile. */
+  /**
+   * Iterates over the entries, starting with the least recently used. Meanwhile, any entry may be deleted, and the
+   * current one may be touched.
+   */
   *entries(): IterableIterator<[K, V]> {
-    for (let slot = this.ring.newer as Slot<K, V>; slot !== this.ring; slot = slot.newer as Slot<K, V>)
+    for (let next = this.ring.newer; next !== this.ring;) {
+      const slot = next as Slot<K, V>;
+      next = slot.newer;
       if (this.slots.get(slot.key) === slot) yield [slot.key, slot.value];
+    }
   }
 }
 
