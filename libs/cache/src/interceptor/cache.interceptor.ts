@@ -34,6 +34,8 @@ import { currentCall, RouteCall } from './route-call.js';
  * - The method leaves a value for other code. The cache inspects the request, `res.locals`, the arguments from custom
  *   decorators, the string keys of nestjs-cls, and the store of an `AsyncLocalStorage` that is a provider. It also
  *   compares the contents of a plain object, an array, a `Set` or a `Map` with string keys in them, but nothing deeper.
+ *   If an interceptor follows this one, it compares the public fields of a class's instance too, unless that is an
+ *   `EventEmitter`. It sees no private field, and none whose name starts with `_`.
  *   It logs a warning that names the value. If no response depends on the value, list it in the module's option
  *   `ignoreLocals`. The cache reads through proxies, so their traps are called. It ignores a string that differs at each
  *   read, such as a span's ID.
@@ -81,6 +83,10 @@ export class CacheInterceptor implements NestInterceptor {
     if (options === undefined || context.getType() !== 'http') return next.handle();
     const outer = currentCall();
     if (outer?.context === context && outer.runtime === this.cache.runtime) return next.handle();
+    if (this.nestModules === undefined)
+      throw new TypeError(
+        'Nest must create CacheInterceptor. Replace new CacheInterceptor(…) with app.get(CacheInterceptor)',
+      );
     const route = RouteSurvey.of(this.nestModules, this.nestApplication).routeOf(options, context.getClass(), handler);
     return new RouteCall(this.cache, route, context, this.adapterHost.httpAdapter).run(next);
   }

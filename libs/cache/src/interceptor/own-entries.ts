@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
 
 import { inspectProvider } from '../integrations/inspect-provider.js';
@@ -29,6 +30,16 @@ export function partsOf(value: unknown): readonly Entry[] {
       isSet(value) ? [...propertiesOf(value), ['members', new Members(membersOf(value))]] : entriesOf(value),
     [],
   );
+}
+
+/**
+ * Returns the public fields of an instance of a class. An emitter, such as a socket or a connection, has none, because
+ * it changes by itself.
+ */
+export function fieldsOf(value: unknown): readonly Entry[] {
+  const isSkipped = (): boolean => value instanceof EventEmitter || ArrayBuffer.isView(value) || isPlainData(value);
+  const fields = inspectProvider(isSkipped, true) ? [] : entriesOf(value);
+  return fields.filter(([name]) => !name.startsWith('_'));
 }
 
 /** Compares the values of two entries. */

@@ -12,19 +12,21 @@ import {
   HttpCode,
   NotFoundException,
   Query,
+  Req,
   UseGuards,
   UseInterceptors,
   type ExecutionContext,
   type NestInterceptor,
   type Type,
 } from '@nestjs/common';
-import { APP_INTERCEPTOR } from '@nestjs/core';
+import { APP_INTERCEPTOR, HttpAdapterHost, Reflector } from '@nestjs/core';
 import { BehaviorSubject, catchError, firstValueFrom, map, of, retry, take, throwError, timer, toArray } from 'rxjs';
 import { until } from '@toystore/harness';
 
 import { after, before, isHit, oneRoute, requestOf } from '../../test/one-route.js';
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { cacheGroup } from '../core/cache-key.js';
+import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { absent, versioned } from '../serving/loaded.js';
 import { createGate } from '../testing/gate.js';
 import { CacheInterceptor } from './cache.interceptor.js';
@@ -210,6 +212,69 @@ describe.each(adapters)('a request for a cached route on %s', (_, adapter) => {
 
       expect(isHit(await get('/toys'))).toBe(true);
     });
+  });
+
+  it('does not describe the entry to a caller whom a later interceptor rejects', async () => {
+    const check = after((result, context) => {
+      if (requestOf(context).headers.authorization !== 'ann') throw new NotFoundException();
+      return result;
+    });
+    const route = oneRoute(followedBy(check, { public: true, groups: ['ann'] }), toy);
+    const { get } = await start({ controllers: [route], cache: { groupsHeader: true } });
+    await get('/toys', { authorization: 'ann' });
+
+    const { status, headers } = await get('/toys', { authorization: 'bob' });
+
+    expect(status).toBe(404);
+    expect([headers['cache-groups'], headers['cache-status'], headers.age]).toEqual([undefined, undefined, undefined]);
+  });
+
+  describe('whose later interceptor gives the method an instance of a class', () => {
+    class Page {
+      total?: number;
+      _reads = 0;
+    }
+    const envelope: NestInterceptor = {
+      intercept(context, next) {
+        const { page } = Object.assign(requestOf(context), { page: new Page() });
+        return next.handle().pipe(map((toys: unknown) => ({ toys, total: page.total })));
+      },
+    };
+    const routeThat = (change: (page: Page) => unknown): Type =>
+      oneRoute(
+        followedBy(envelope, { inputs: () => [] }),
+        async ({ page }: { page: Page }) => (change(page), ['tux']),
+        {
+          parameters: [Req()],
+        },
+      );
+
+    it('receives the value that the method leaves in a field', async () => {
+      const { get, warnings } = await start({ controllers: [routeThat((page) => (page.total = 7))] });
+      await get('/toys');
+
+      expect(JSON.parse((await get('/toys')).body)).toEqual({ toys: ['tux'], total: 7 });
+      expect(warnings).toEqual([expect.stringContaining('"request.page.total"')]);
+    });
+
+    it('is a hit if the method changes only an internal field', async () => {
+      const { get } = await start({ controllers: [routeThat((page) => page._reads++)] });
+      await get('/toys');
+
+      expect(isHit(await get('/toys'))).toBe(true);
+    });
+  });
+
+  it('logs the remedy if the application has constructed the interceptor itself', async () => {
+    const { get, warnings } = await start({ controllers: [oneRoute([Cached()], toy)] }, (app) =>
+      app.useGlobalInterceptors(
+        new CacheInterceptor(app.get(CoherentCache), app.get(HttpAdapterHost), app.get(Reflector)),
+      ),
+    );
+
+    await get('/toys');
+
+    expect(warnings.join()).toContain('app.get(CacheInterceptor)');
   });
 
   it('stores nothing if a later interceptor rejects the result', async () => {

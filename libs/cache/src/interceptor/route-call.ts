@@ -245,7 +245,8 @@ export class RouteCall {
     if (because !== undefined) this.noteUnshared(because);
     if (this.unshared !== undefined) response.describeUnshared(this.unshared);
     else if (this.bypassed !== undefined) response.describeBypass(this.bypassed);
-    else if (served === undefined) response.setRouteHeaders();
+    // A step may have rejected the caller, who must then learn neither the entry's groups nor its age.
+    else if (served === undefined || outcome === 'error') response.setRouteHeaders();
     else response.describe(served);
   }
 
