@@ -65,6 +65,7 @@ export class JobLedger {
   private bytes = 0;
   private detailBytes = 0;
   private schedules = 0;
+  private readonly active = new Set<string>();
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
   /**
@@ -75,6 +76,11 @@ export class JobLedger {
 
   get jobs(): ReadonlyMap<string, RecordedJob> {
     return this.ledgerJobs;
+  }
+
+  /** The record names of the schedules that have a due time or an unfinished run left. */
+  get activeSchedules(): ReadonlySet<string> {
+    return this.active;
   }
 
   /** The jobs and handlers that are recorded, or that the newest leader knows of. */
@@ -163,6 +169,7 @@ export class JobLedger {
     this.bytes = 0;
     this.detailBytes = 0;
     this.schedules = 0;
+    this.active.clear();
     this.published = snapshot?.coverage;
     for (const { name, state, history } of jobs) this.replaceHistory(this.keep(name, state), [...history]);
   }
@@ -178,6 +185,7 @@ export class JobLedger {
       this.bytes -= this.ledgerJobs.get(name)?.bytes ?? 0;
       this.detailBytes -= detailBytesOf(this.ledgerJobs.get(name)?.history ?? []);
       if (this.ledgerJobs.delete(name) && targetOf(name).id !== undefined) this.schedules--;
+      this.active.delete(name);
       return;
     }
     const job = this.keep(name, state);
@@ -192,7 +200,10 @@ export class JobLedger {
   }
 
   private keep(name: string, state: JobState): LedgerJob {
-    if (!this.ledgerJobs.has(name) && targetOf(name).id !== undefined) this.schedules++;
+    const isSchedule = targetOf(name).id !== undefined;
+    if (isSchedule && !this.ledgerJobs.has(name)) this.schedules++;
+    if (isSchedule && state.retiredAt === undefined) this.active.add(name);
+    else this.active.delete(name);
     const job = this.ledgerJobs.get(name) ?? { state, history: [], bytes: 0 };
     job.state = state;
     this.ledgerJobs.set(name, job);

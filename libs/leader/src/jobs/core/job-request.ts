@@ -183,7 +183,8 @@ function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, contex
   const problem = startedRunProblem(draft.current, request);
   if (problem !== undefined) return { kind: 'invalid', problem };
   const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
-  if (needsRoom && !context.hasRoom) return rejected('tooManySchedules');
+  // A committed transaction cannot be told of a rejection, so its caller has checked the limit instead.
+  if (needsRoom && !context.hasRoom && !caller?.isInTransaction) return rejected('tooManySchedules');
   replaceSchedule(draft, { schedule: next, data, isOwn: caller?.isRunning === true, catchUpMs: context.catchUpMs });
   return recorded(draft);
 }

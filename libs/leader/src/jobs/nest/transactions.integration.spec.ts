@@ -190,13 +190,39 @@ function stopPolling(): void {
     expect([first.runs, await second.settled()]).toEqual([[], ['ada']]);
   });
 
-  it('logs a request that the leader rejects', async () => {
+  it('applies a committed schedule, although others have reached the limit in the meantime', async () => {
     const url = await newDatabase();
-    const { jobs, lines } = await start(url, { jobs: { schedulesMax: 1 } });
+    const { jobs } = await start(url, { jobs: { schedulesMax: 2 } });
     const transaction = await clientOf(url, 'BEGIN');
+    await jobs.schedule('mail', { id: 'bob', at: nextWeek, transaction });
+    for (const id of ['ada', 'eve']) await jobs.schedule('mail', { id, at: nextWeek });
+
+    await transaction.query('COMMIT');
+
+    expect(await jobs.unschedule('mail', 'bob')).toBe(true);
+  });
+
+  it('refuses a new schedule at the limit before it writes, but not a change or a replacement', async () => {
+    const url = await newDatabase();
+    const { jobs } = await start(url, { jobs: { schedulesMax: 1 } });
+    const transaction = await clientOf(url, 'BEGIN');
+    const schedule = (id: string) => jobs.schedule('mail', { id, at: nextWeek, transaction });
     await jobs.schedule('mail', { id: 'ada', at: nextWeek });
 
-    await jobs.schedule('mail', { id: 'bob', at: nextWeek, transaction });
+    await expect(schedule('bob')).rejects.toMatchObject({ reason: 'tooManySchedules' });
+    await expect(schedule('ada')).resolves.toBeUndefined();
+    await jobs.unschedule('mail', 'ada');
+    await expect(schedule('bob')).resolves.toBeUndefined();
+  });
+
+  it('logs a request that the leader rejects', async () => {
+    const url = await newDatabase();
+    const { jobs, lines, runs } = await start(url);
+    const [transaction, at] = [await clientOf(url, 'BEGIN'), now()];
+    await jobs.schedule('mail', { id: 'bob', at, data: 'late', transaction });
+    await jobs.schedule('mail', { id: 'bob', at, data: 'first' });
+    await until('the run', () => runs.length > 0);
+
     await transaction.query('COMMIT');
 
     await until('the warning', () => lines.some((line) => line.includes('schedule("mail", id "bob") was rejected')));

@@ -3,6 +3,7 @@ import { sleep } from '../../primitives/clock.js';
 import {
   IndeterminateError,
   InvalidJobRequestError,
+  JobRefusedError,
   type LeaderError,
   NoLeaderError,
   UnknownJobError,
@@ -51,6 +52,7 @@ export class RequestOutbox {
     private readonly ledger: JobLedger,
     private readonly destination: RequestChannel,
     private readonly callerOf: (target: JobTarget) => JobCaller,
+    private readonly schedulesMax: number,
   ) {}
 
   /**
@@ -76,10 +78,12 @@ export class RequestOutbox {
       throw new InvalidJobRequestError(
         `transaction needs the engine postgres(), which group ${this.replica.config.name} does not use: omit it, and make the call after the commit`,
       );
-    await inbox.insert(
-      { ...request, caller: { ...this.checkedCallerOf(request), isInTransaction: true } },
-      transaction,
-    );
+    const caller = this.checkedCallerOf(request);
+    const { activeSchedules } = this.ledger;
+    const needsRoom = request.kind === 'schedule' && !activeSchedules.has(recordName(request));
+    if (needsRoom && activeSchedules.size >= this.schedulesMax)
+      throw new JobRefusedError(request.job, 'tooManySchedules');
+    await inbox.insert({ ...request, caller: { ...caller, isInTransaction: true } }, transaction);
   }
 
   /** Checks the job here, because a stored request may be acknowledged before a leader sees it. */
