@@ -69,5 +69,7 @@ export { ProblemFilter } from './problem/problem.filter.js';
 export { type HangUp, onHangUp } from './run/hang-up.js';
 export { requireNotRetired, RetiredStoreError, retirementFileName } from './run/retired-store.js';
 export { runService, type RunServiceOptions, serviceAppOptions, type ServiceRun } from './run/run-service.js';
+// A generated service imports it from here.
+export { listenerUrl } from './settings/listener-url.js';
 export { balancedDelayMs, shutdownDelay } from './run/shutdown-delay.js';
 export { dispatchStreamedCall } from './streams/dispatch-streamed-call.js';
