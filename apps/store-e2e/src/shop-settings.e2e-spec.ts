@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { EarlierRelease, previousRelease } from './earlier-release/earlier-release.js';
-import { stopUpgradedStore, UpgradedStore } from './earlier-release/upgraded-store.js';
+import { allProcesses, stopUpgradedStore, UpgradedStore } from './earlier-release/upgraded-store.js';
 import { labMain } from './lab-up.js';
 import { until } from './store-under-test.js';
 
@@ -109,6 +109,31 @@ describe('a shop that has changed its settings during a rollback', () => {
 
       expect(await shown(await start(dataDir))).toEqual({ currency: 'EUR', quantity: 0 });
     } finally {
+      await earlier.remove();
+    }
+  }, 300_000);
+});
+
+describe('a shop in euros without restocking, after a rollback on an export of this release', () => {
+  it('keeps both settings only while its variables are set', async () => {
+    const [file, restored] = [join(folder, 'shop.toystore'), join(folder, 'restored')];
+    await sellOut(await start(join(folder, 'shop'), euroShop));
+    await store?.export(file);
+    await lab(['import', file, '--data-dir', restored]);
+    const earlier = await EarlierRelease.install(previousRelease, allProcesses);
+    try {
+      expect(await shown(await start(restored, { ...earlier.env, ...euroShop }))).toEqual({
+        currency: 'EUR',
+        quantity: 0,
+      });
+
+      await rm(join(restored, 'last-settings.json'));
+      const running = await start(restored, earlier.env);
+
+      await until('the toy is restocked', async () => (await read(running, '/products/tux'))?.quantity === 100);
+      expect(await shown(running)).toMatchObject({ currency: 'USD' });
+    } finally {
+      await store?.stop();
       await earlier.remove();
     }
   }, 300_000);

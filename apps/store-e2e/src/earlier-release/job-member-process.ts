@@ -1,7 +1,11 @@
 import 'reflect-metadata';
 import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { Controller, Module, Param, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { CoherentCache, CoherentCacheModule } from '@quorumkit/cache';
+import { acrossInstances } from '@quorumkit/cache/leader';
 import {
   type Election,
   type JobRun,
@@ -20,6 +24,10 @@ import { groupSecret, logRequest } from './request-log.js';
 
 const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = process.env;
 const never = '0 0 29 2 *';
+/** This file stands for the database that all members share. */
+const priceFile = join(DATA_DIR, '../price');
+
+type Action = 'list' | 'history' | 'run' | 'pause' | 'resume';
 
 @Controller()
 class JobsController {
@@ -46,6 +54,9 @@ class JobsController {
   @LeaderJob('digest', { historyMax: 1000 })
   digest(): void {}
 
+  @LeaderJob('reminder')
+  reminder(): void {}
+
   /** On `member-1`, this job runs until it is aborted. On the other members, it finishes immediately. */
   @LeaderCron(never, { name: 'report', retries: 100, retryDelayMs: 0 })
   async report(...given: [JobRun] | [unknown, AbortSignal]): Promise<void> {
@@ -71,15 +82,49 @@ class JobsController {
     return this.jobs.schedule('digest', { id, cron: id === 'user-7' ? '* * * * * *' : never, data: { userId: 7 } });
   }
 
+  @Post('remind/:at')
+  remind(@Param('at') at: string): Promise<void> {
+    return this.jobs.schedule('reminder', { id: 'once', at: new Date(Number(at)) });
+  }
+
+  /** Returns the statement of a transaction without running it, so that the test decides when it commits. */
+  @Post('statement/:id')
+  async statement(@Param('id') id: string): Promise<object> {
+    let statement = {};
+    const transaction = { query: async (text: string, values: string[]) => (statement = { text, values }) };
+    await this.jobs.schedule('digest', { id, cron: never, transaction });
+    return statement;
+  }
+
   @Post('unschedule/:id')
   async unschedule(@Param('id') id: string): Promise<void> {
     await this.jobs.unschedule('digest', id);
   }
 
   @Post('jobs/:job/:action')
-  act(@Param('job') job: string, @Param('action') action: 'list' | 'history' | 'run' | 'pause'): Promise<unknown> {
+  act(@Param('job') job: string, @Param('action') action: Action): Promise<unknown> {
     if (action === 'list') return this.jobs.list();
     return action === 'run' ? this.jobs.run(job, { key: 'ticket-4711' }) : this.jobs[action](job);
+  }
+}
+
+@Controller('price')
+class PriceController {
+  constructor(private readonly cache: CoherentCache) {}
+
+  @Post()
+  async read(): Promise<object> {
+    let isHit = true;
+    const price = await this.cache.wrap('toys/tux', () => {
+      isHit = false;
+      return readFile(priceFile, 'utf8');
+    });
+    return { price, isHit };
+  }
+
+  @Post(':price')
+  write(@Param('price') price: string): Promise<void> {
+    return this.cache.mutate('toys/tux', () => writeFile(priceFile, price));
   }
 }
 
@@ -96,8 +141,11 @@ const options: GroupOptions = {
 };
 
 @Module({
-  imports: [LeaderModule.forRoot({ metrics: false, groups: [options] })],
-  controllers: [JobsController],
+  imports: [
+    LeaderModule.forRoot({ metrics: false, groups: [options] }),
+    CoherentCacheModule.forRoot({ metrics: false, instances: acrossInstances() }),
+  ],
+  controllers: [JobsController, PriceController],
 })
 class MemberModule {}
 

@@ -1,105 +1,20 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import type { JobRow, JobStatus } from '@quorumkit/leader';
+import type { JobStatus } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
-import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
-import { findFreeBasePort, portBlock } from '@toystore/lab';
+import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
+import pg from 'pg';
 import { until } from '../store-under-test.js';
-import { EarlierRelease, previousRelease } from './earlier-release.js';
-import { Member } from './upgraded-group.js';
-
-const program = new URL('../../dist/earlier-release/job-member-process.js', import.meta.url);
-const names = ['member-1', 'member-2', 'member-3'];
-
-const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
-  ['the local disks of its members', true, undefined],
-  ['PostgreSQL', hasPostgres, startPostgres],
-  ['etcd', hasEtcd, startEtcd],
-];
-
-interface Reply {
-  readonly status: number;
-  readonly text: string;
-}
+import type { Member } from './upgraded-group.js';
+import { engines, expectNoGaps, replace, runsTheJob, sendUnder, startGroup, stopGroup } from './upgraded-jobs.js';
 
 let server: TestServer | undefined;
-let earlier: EarlierRelease;
-let folder: string;
-let members: Member[] = [];
 
 afterEach(async () => {
-  await Promise.all(members.map((member) => member.end('SIGKILL').then(() => member.transport.close())));
+  await stopGroup();
   await server?.dispose();
   server = undefined;
-  await earlier.remove();
-  await rm(folder, { recursive: true, force: true });
 });
-
-/** Starts all members on the previous release. */
-async function startGroup(): Promise<[Member, Member, Member]> {
-  folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
-  earlier = await EarlierRelease.install(previousRelease, names);
-  const urls = portBlock(await findFreeBasePort(), {}).orders.map((port) => `http://127.0.0.1:${port}`);
-  const env = { MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
-  const programOf = await earlier.build(program);
-  members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env, programOf));
-  for (const member of members) member.start();
-  for (const member of members) await listens(member);
-  return members as [Member, Member, Member];
-}
-
-async function replace(member: Member, step: 'upgrade' | 'goBack'): Promise<void> {
-  await member.end('SIGTERM');
-  await earlier[step](member.name);
-  member.start();
-}
-
-function listens(member: Member): Promise<void> {
-  return until(`${member.name} listens`, async () => {
-    expect(member.failure).toBeUndefined();
-    return (await post(member, '/status')).status > 0;
-  });
-}
-
-/** Sends a POST request to the member. The status is 0 if there is no response. */
-function post({ transport }: Member, path: string): Promise<Reply> {
-  return transport.request({ method: 'POST', path, deadlineMs: 10_000 }).then(
-    ({ status, body }) => ({ status, text: body.toString() }),
-    () => ({ status: 0, text: '' }),
-  );
-}
-
-/** Posts to `path` on `target` until the response matches `wanted`. Transfers leadership to `leader` if necessary. */
-async function sendUnder(leader: Member, target: Member, path: string, wanted: RegExp = /^201/): Promise<string> {
-  let text = '';
-  await until(`${target.name} responds to ${path} with ${wanted} while ${leader.name} leads`, async () => {
-    expect(members.flatMap(({ failure }) => failure ?? [])).toEqual([]);
-    const own = await post(leader, '/status');
-    if (own.text.includes('"serves":false'))
-      for (const member of members) if (member !== leader) await post(member, `/hand-over/${leader.name}`);
-    if (!own.text.includes('"serves":true')) return false;
-    const reply = await post(target, path);
-    text = reply.text;
-    return wanted.test(`${reply.status} ${text}`);
-  });
-  return text;
-}
-
-async function runsTheJob(member: Member): Promise<void> {
-  await listens(member);
-  const { ticks } = JSON.parse(await sendUnder(member, member, '/status')) as { ticks: number };
-  await sendUnder(member, member, '/status', new RegExp(`"ticks":(?!${ticks}\\b)`));
-}
-
-/** Asserts that the job's run history has exactly one row for every second. */
-function expectNoGaps(history: string): void {
-  const rows = JSON.parse(history) as JobRow[];
-  const followers = rows.slice(1).map(({ dueAt, lastDueAt }) => new Date(lastDueAt ?? dueAt).getTime() + 1000);
-  expect(rows.slice(0, -1).map(({ dueAt }) => new Date(dueAt).getTime())).toEqual(followers);
-}
 
 /** Makes `leader` the leader, and returns the ids of the job schedules that it lists. */
 async function schedulesUnder(leader: Member): Promise<readonly string[]> {
@@ -124,7 +39,7 @@ for (const [place, isInstalled, startServer] of engines) {
   (isInstalled ? describe : describe.skip)(`scheduled jobs of a replica group with its log on ${place}`, () => {
     it('run while the group mixes the current and the previous release, and keep their schedules through a rollback', async () => {
       server = await startServer?.();
-      const [first, second, old] = await startGroup();
+      const [first, second, old] = await startGroup(server);
       await runsTheJob(old);
       await sendUnder(old, old, '/jobs/idle/pause');
       await sendUnder(old, old, '/schedule/before-upgrade');
@@ -175,9 +90,37 @@ for (const [place, isInstalled, startServer] of engines) {
       expect(JSON.parse(reports)).toMatchObject([{ key: 'ticket-4711' }]);
       expect(await schedulesUnder(second)).toEqual(kept);
       expect(await sendUnder(second, second, '/jobs/all/list')).toContain('"id":"user-7","data":{"userId":7}');
-      expect(members.flatMap(({ leaks }) => leaks)).toEqual([]);
+      expect([first, second, old].flatMap(({ leaks }) => leaks)).toEqual([]);
       expectNoGaps(digests);
       expectNoGaps(await sendUnder(second, second, '/jobs/tick/history'));
     }, 400_000);
   });
 }
+
+(hasPostgres ? describe : describe.skip)('the job request of a transaction', () => {
+  it('reaches the previous release while an upgraded member runs, and otherwise waits for the next upgrade', async () => {
+    server = await startPostgres();
+    const [upgraded, , old] = await startGroup(server);
+    await replace(upgraded, 'upgrade');
+    const statementOf = async (id: string) => JSON.parse(await sendUnder(old, upgraded, `/statement/${id}`));
+    const [early, late] = [await statementOf('early'), await statementOf('late')];
+    const client = new pg.Client(server.url);
+    const waiting = async () => (await client.query('SELECT FROM quorumkit.quorumkit_inbox')).rowCount;
+    await client.connect();
+    try {
+      await client.query(early);
+      await until('the inbox is empty', async () => (await waiting()) === 0);
+      await replace(upgraded, 'goBack');
+      await client.query(late);
+      // A member that reads the inbox empties it before it stores a later request.
+      await sendUnder(old, upgraded, '/schedule/plain');
+
+      expect([await schedulesUnder(old), await waiting()]).toEqual([['early', 'plain'], 1]);
+
+      await replace(upgraded, 'upgrade');
+      await sendUnder(old, old, '/jobs/all/list', /"id":"late"/);
+    } finally {
+      await client.end();
+    }
+  }, 400_000);
+});
