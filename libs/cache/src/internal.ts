@@ -1,6 +1,5 @@
 // `@quorumkit/cache/internal`: names for the other projects of this repository. Any release may change them.
 
-export { cacheKey, variantOf } from './core/cache-key.js';
 export { formatVersion } from './core/version.js';
 export type { Committed } from './publishing/cache-publisher.js';
 export type { CachedResult } from './serving/loaded.js';

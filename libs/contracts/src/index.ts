@@ -226,15 +226,11 @@ export { fieldProblemsOf, parseDto, type ParsedDto, parseResponse } from './vali
 export {
   FlagProperty,
   FreeTextProperty,
-  HexProperty,
   IntegerProperty,
   ListProperty,
   MessageProperty,
-  OneOfProperty,
-  PriceProperty,
   ProductNameProperty,
-  TextProperty,
 } from './validation/property.js';
-export { isMessageClass, type MessageClass, type PropertyDocs } from './validation/property-spec.js';
+export { isMessageClass, type MessageClass } from './validation/property-spec.js';
 export { FieldProblem } from './validation/field-problem.js';
 export { AssignmentStore, type KeepAlive, type ShopperApi } from './clients/assignment-store.js';

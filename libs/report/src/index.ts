@@ -12,7 +12,6 @@ export {
   type LatencySummary,
   type Mismatch,
   type RunReport,
-  servedNobody,
 } from './fleet/fleet-report.js';
 export { latencyCharts, latencyTable, milliseconds, type RunSeries } from './fleet/latency-charts.js';
 export { gradedRequirements, type RequirementId, type RequirementResult } from './fleet/requirement-result.js';

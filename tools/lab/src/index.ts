@@ -11,4 +11,4 @@ export type { ProcessExit } from './supervision/managed-process.js';
 export { findFreeBasePort } from './topology/free-ports.js';
 export { portBlock } from './topology/port-block.js';
 export { parseOrderRecords, type AcknowledgedOrder } from './verification/acknowledged-orders.js';
-export { judgeStore, type VerifyReport } from './verification/verify-report.js';
+export { type VerifyReport } from './verification/verify-report.js';

@@ -47,8 +47,6 @@ export interface SessionOptions {
   readonly client: string;
   readonly visits: Iterable<Visit>;
   readonly retry?: RetryPolicy;
-  /** The deadline of one attempt, in ms. The default of 15000 exceeds the store's own deadline for an order. */
-  readonly tryDeadlineMs?: number;
   readonly interruption?: Interruption;
   /** The time on `SessionClock`, in ms, at which the shopper stops querying products. */
   readonly closesAtMs?: number;
@@ -86,7 +84,8 @@ export interface SessionReport extends OrderCounts {
   readonly wrongAnswers: readonly string[];
 }
 
-const tryDeadlineMsDefault = 15_000;
+/** The deadline of one attempt. It exceeds the store's own deadline for an order. */
+const tryDeadlineMs = 15_000;
 const failedReadBackMsMax = 60_000;
 
 /**
@@ -165,7 +164,7 @@ class Session {
   }
 
   private callOptions(signal: AbortSignal | undefined): CallOptions {
-    return { deadlineMs: this.options.tryDeadlineMs ?? tryDeadlineMsDefault, ...(signal && { signal }) };
+    return { deadlineMs: tryDeadlineMs, ...(signal && { signal }) };
   }
 
   private async resume(order: IntendedOrder): Promise<void> {

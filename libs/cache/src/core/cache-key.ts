@@ -117,12 +117,6 @@ export function baseOf(key: CacheKey): CacheKey {
   return mark === -1 ? key : (key.slice(0, mark) as CacheKey);
 }
 
-/** Returns the key's variant suffix, such as a user or a language, or an empty string if it has none. */
-export function variantIn(key: CacheKey): string {
-  const mark = key.indexOf(variantSeparator);
-  return mark === -1 ? '' : key.slice(mark + 1);
-}
-
 /**
  * Checks whether a value is a valid {@link CacheKey} for an invalidation. It must be a string of at most 512
  * characters, with a non-empty collection followed by a slash. `groups/` is not valid, because a group must have a

@@ -24,12 +24,10 @@ export interface UndiciTransportOptions extends TransportOptions {
    * 128.
    */
   readonly connections?: number;
-  /**
-   * How long an idle connection stays open, in ms. It should be shorter than the server's keep-alive timeout, which is
-   * 75 s in the store. Default 60000.
-   */
-  readonly keepAliveMs?: number;
 }
+
+/** How long an idle connection stays open. It is shorter than the store's keep-alive timeout of 75 s. */
+const keepAliveMs = 60_000;
 
 /**
  * An `HttpTransport` for hot paths. It uses an undici pool of keep-alive connections, with one request at a time on
@@ -47,8 +45,8 @@ export class UndiciTransport implements HttpTransport {
       // Pipelining is off. When a connection breaks, undici resends the pipelined requests after the first one, even if
       // they are not idempotent.
       pipelining: 1,
-      keepAliveTimeout: options.keepAliveMs ?? 60_000,
-      keepAliveMaxTimeout: options.keepAliveMs ?? 60_000,
+      keepAliveTimeout: keepAliveMs,
+      keepAliveMaxTimeout: keepAliveMs,
       // Each call has its own deadline timer, so undici's per-phase timers would only add overhead.
       headersTimeout: 0,
       bodyTimeout: 0,

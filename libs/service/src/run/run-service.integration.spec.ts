@@ -241,14 +241,12 @@ describe('runService', () => {
     expect(waits).toEqual([]);
   });
 
-  it('runs the steps of each shutdown phase in reverse order of registration, and continues after one fails', async () => {
+  it('runs the shutdown steps in reverse order of registration, and continues after one fails', async () => {
     const steps: string[] = [];
     const { process, sink } = await started({
-      bootstrap: (service) => {
-        service.afterShutdown('flush the store', () => void steps.push('flush the store'));
-        service.afterShutdown('close connections', () => void steps.push('close connections'));
-        service.beforeShutdown('announce', () => void steps.push('announce'));
-        service.beforeShutdown('hand over', () => {
+      bootstrap: (_service, app) => {
+        app.get(BeforeShutdown).add('announce', () => void steps.push('announce'));
+        app.get(BeforeShutdown).add('hand over', () => {
           steps.push('hand over');
           throw new Error('nobody there');
         });
@@ -258,7 +256,7 @@ describe('runService', () => {
     process.send('SIGINT');
 
     expect(await process.exited).toBe(0);
-    expect(steps).toEqual(['hand over', 'announce', 'close connections', 'flush the store']);
+    expect(steps).toEqual(['hand over', 'announce']);
     expect(sink.parsed()).toContainEqual(
       expect.objectContaining({ message: 'shutdown step failed', step: 'hand over' }),
     );

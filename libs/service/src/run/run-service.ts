@@ -12,7 +12,7 @@ import { acceptBacklog } from '../http/request-queue.js';
 import { listenAlsoOn } from '../http/second-listener.js';
 import { markDraining } from '../http/server-factory.js';
 import { createJsonLogger, JsonLogger } from '../log/json-logger.js';
-import { BeforeShutdown, type ShutdownHook, type ShutdownStep } from '../module/before-shutdown.js';
+import { BeforeShutdown, type ShutdownStep } from '../module/before-shutdown.js';
 import { SERVICE_SETTINGS, type ServiceSettings } from '../module/service-settings.js';
 
 import type { HangUp } from './hang-up.js';
@@ -53,28 +53,10 @@ export interface ServiceRun {
   /** Sets the logger for startup and shutdown messages. A default logger is used until then. */
   useLogger(logger: JsonLogger): void;
   /**
-   * Sets how long the service keeps serving requests after the first SIGTERM, in ms. During this time `/health/ready`
-   * responds with 503, so that load balancers can route new requests elsewhere. The default is 0. SIGINT, which comes
-   * from a terminal, skips the delay.
-   */
-  useShutdownDelay(delayMs: number): void;
-  /**
-   * Adds a step that runs after the shutdown delay while requests are still accepted, such as transferring leadership.
-   * The step that is added last runs first.
-   */
-  beforeShutdown(name: string, hook: ShutdownHook): void;
-  /**
-   * Adds a step that runs after the last request has finished and the applications are closed, such as flushing
-   * storage.
-   */
-  afterShutdown(name: string, hook: ShutdownHook): void;
-  /**
    * Starts listening, and resolves to the base URL. At shutdown the applications are drained, and then closed in
    * reverse order. If the host name in `advertisedUrl` resolves to loopback, the application listens there too.
    */
   listen(app: NestFastifyApplication, address: ListenAddress): Promise<string>;
-  /** Starts a graceful shutdown without a signal. */
-  stop(reason: string): void;
 }
 
 const graceMsDefault = 10_000;
@@ -89,10 +71,9 @@ const exitCodes = { stopped: 0, notStarted: 1, crashed: 70, interrupted: 130 } a
  * SIGTERM and SIGINT start a graceful shutdown, which ends with exit code 0:
  *
  * 1. The process reports that it is not ready, and waits for the shutdown delay (SIGTERM only).
- * 2. The `beforeShutdown` steps run, for at most half of the grace period.
+ * 2. The `BeforeShutdown` steps run, for at most half of the grace period.
  * 3. The servers stop accepting connections, close idle connections and event streams, and finish in-flight requests.
  * 4. The applications are closed, which runs Nest's shutdown hooks.
- * 5. The `afterShutdown` steps run.
  *
  * A second signal ends the process immediately. SIGHUP acts like SIGINT in a terminal, and is ignored without one.
  *
@@ -122,9 +103,7 @@ class ProcessRun implements ServiceRun {
   readonly readiness = new Readiness();
   private logger: JsonLogger = createJsonLogger({ level: 'info', worker: 'starting' });
   private readonly readinesses = [this.readiness];
-  private readonly ownSteps = new BeforeShutdown();
-  private readonly before = [this.ownSteps];
-  private readonly after: ShutdownStep[] = [];
+  private readonly before: BeforeShutdown[] = [];
   private readonly apps: NestFastifyApplication[] = [];
   private delayMs = 0;
   private isStopping = false;
@@ -139,25 +118,13 @@ class ProcessRun implements ServiceRun {
     this.useLogger(app.get(JsonLogger));
     app.useLogger(this.logger);
     app.flushLogs();
-    this.useShutdownDelay(app.get<ServiceSettings>(SERVICE_SETTINGS).shutdownDelayMs);
+    this.delayMs = app.get<ServiceSettings>(SERVICE_SETTINGS).shutdownDelayMs;
     this.readinesses.push(app.get(Readiness));
     this.before.push(app.get(BeforeShutdown));
   }
 
   useLogger(logger: JsonLogger): void {
     this.logger = logger;
-  }
-
-  useShutdownDelay(delayMs: number): void {
-    this.delayMs = delayMs;
-  }
-
-  beforeShutdown(name: string, run: ShutdownHook): void {
-    this.ownSteps.add(name, run);
-  }
-
-  afterShutdown(name: string, run: ShutdownHook): void {
-    this.after.unshift({ name, run });
   }
 
   async listen(app: NestFastifyApplication, address: ListenAddress): Promise<string> {
@@ -247,7 +214,7 @@ class ProcessRun implements ServiceRun {
     );
     isClean = drained.every(Boolean) && isClean;
     const closing = this.apps.map((app): ShutdownStep => ({ name: 'close the app', run: () => app.close() }));
-    isClean = (await this.runAll([...closing, ...this.after], remainingMs)) && isClean;
+    isClean = (await this.runAll(closing, remainingMs)) && isClean;
     this.logger.write('info', 'stopped', { clean: isClean, durationMs: Math.round(performance.now() - signalledAtMs) });
   }
 

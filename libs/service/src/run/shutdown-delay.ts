@@ -10,7 +10,7 @@ const delayMsMax = 600_000;
 
 /**
  * Declares `SHUTDOWN_DELAY_MS`: how long a process keeps serving after SIGTERM while `/health/ready` responds with 503.
- * The delay lets load balancers react before connections are refused. Pass the value to `ServiceRun.useShutdownDelay`.
+ * The delay lets load balancers react before connections are refused.
  */
 export function shutdownDelay(options: { defaultMs: number }): Field<number> {
   return durationMs('SHUTDOWN_DELAY_MS', { minMs: 0, maxMs: delayMsMax, default: options.defaultMs });

@@ -46,7 +46,6 @@ export class ManagedProcess {
   constructor(
     readonly spec: ServiceSpec,
     private readonly options: {
-      inheritedEnv: NodeJS.ProcessEnv;
       housekeeping: Housekeeping;
       onExit: (exit: ProcessExit) => void;
     },
@@ -151,7 +150,7 @@ export class ManagedProcess {
     try {
       child = spawn(process.execPath, [`--import=${orphanGuard}`, fileOf(this.spec.entry)], {
         // A local store has no load balancer that needs a shutdown delay. A delay that the user sets takes precedence.
-        env: { SHUTDOWN_DELAY_MS: '0', ...this.options.inheritedEnv, ...this.spec.env },
+        env: { SHUTDOWN_DELAY_MS: '0', ...process.env, ...this.spec.env },
         stdio: ['ignore', output, output, 'ipc'],
         // A process group of its own: Ctrl-C reaches the lab alone, which then stops the processes in order.
         // On Windows, a detached process has no console, and it outlives a killed lab long enough to shut down.

@@ -24,7 +24,6 @@ export interface MissingProcess {
 export interface SupervisorOptions {
   readonly specs: readonly ServiceSpec[];
   readonly probe: ReadinessProbe;
-  readonly inheritedEnv?: NodeJS.ProcessEnv;
   /** Called for every process that exits without having been stopped by the supervisor. */
   readonly onUnexpectedExit?: (name: string, exit: ProcessExit) => void;
   /** Called once for each kind of housekeeping that fails for a process, such as the rotation of its log. */
@@ -55,20 +54,13 @@ export class Supervisor {
   private readonly processes: ReadonlyMap<string, ManagedProcess>;
   private readonly probe: ReadinessProbe;
 
-  constructor({
-    specs,
-    probe,
-    inheritedEnv = process.env,
-    onUnexpectedExit = () => undefined,
-    onNotice = () => undefined,
-  }: SupervisorOptions) {
+  constructor({ specs, probe, onUnexpectedExit = () => undefined, onNotice = () => undefined }: SupervisorOptions) {
     this.probe = probe;
     const housekeeping = new Housekeeping(onNotice);
     this.processes = new Map(
       specs.map((spec) => [
         spec.name,
         new ManagedProcess(spec, {
-          inheritedEnv,
           housekeeping,
           onExit: (exit) => {
             if (!exit.asked) onUnexpectedExit(spec.name, exit);

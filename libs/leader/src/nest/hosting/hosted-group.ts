@@ -3,7 +3,6 @@ import type { ReplicaId, Term } from '@quorumkit/raft';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import type { GroupCensus } from '../../engines/shared-log/group-census.js';
 import { LostWritesError } from '../../engines/shared-log/lost-writes-error.js';
-import type { FitnessCheck } from '../../group/election/fitness.js';
 import { GroupElection } from '../../group/election/group-election.js';
 import { GroupMembership } from '../../group/membership/group-membership.js';
 import { ColocatedApplicationCheck } from '../../group/observing/colocated-application-check.js';
@@ -24,14 +23,7 @@ import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRejections } from '../../wire/transport/member-rejections.js';
 import { isColocated, processSocketOf } from '../http/process-socket.js';
-import {
-  type AssembledGroup,
-  type GroupParts,
-  type GroupTraits,
-  assembleGroup,
-  observerChecks,
-  traitsOf,
-} from './assemble-group.js';
+import { type AssembledGroup, type GroupParts, type GroupTraits, assembleGroup, traitsOf } from './assemble-group.js';
 import { catchUpAtStart } from './catch-up-at-start.js';
 import { clusterWorkerProblem } from './cluster-worker.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
@@ -120,21 +112,6 @@ export class HostedGroup {
   /** @internal Whether the group needs calls between processes. Otherwise, it works through its server alone. */
   get needsCalls(): boolean {
     return this.hasCallers || this.traits.membersCallEachOther;
-  }
-
-  /** @internal An alternative to passing `basePath` to `start`. */
-  servedBelow(path: string): void {
-    if (path !== '') this.declare({ basePath: path });
-  }
-
-  /** @internal An alternative to passing `onlyJobs` to `start`. */
-  usedOnlyForJobs({ hasJobs }: { readonly hasJobs: boolean }): void {
-    this.declare({ onlyJobs: { hasJobs } });
-  }
-
-  /** @internal Returns the checks that keep an observer from leading. `start` adds them itself. */
-  objections(): readonly FitnessCheck[] {
-    return observerChecks({ ...this.declared, isStandalone: this.isStandalone }, this.parts);
   }
 
   /** @internal The leader's `bootId` if it shares this process's URL, as cluster workers on one port do. */
