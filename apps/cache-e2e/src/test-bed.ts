@@ -12,7 +12,6 @@ import {
   type INestApplication,
   type LoggerService,
   type NestApplicationOptions,
-  type Provider,
 } from '@nestjs/common';
 import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
@@ -71,7 +70,6 @@ export interface Setup extends Partial<FollowPostgresOptions> {
   readonly platform?: Platform;
   readonly instrument?: NestApplicationOptions['instrument'];
   readonly guard?: (request: Request) => Promise<unknown>;
-  readonly providers?: Provider[];
   readonly prepare?: (app: INestApplication) => void;
 }
 
@@ -184,8 +182,7 @@ export class TestBed {
   }
 
   async start(setup: Setup = {}): Promise<Instance> {
-    const { routes = {}, url = this.url, platform = 'express', guard, prepare, providers = [], ...rest } = setup;
-    const { instrument, ...follow } = rest;
+    const { routes = {}, url = this.url, platform = 'express', guard, prepare, instrument, ...follow } = setup;
     const { CoherentCache, CoherentCacheModule, followPostgres } = this.build;
     const metrics = new Registry();
     const database = followPostgres(url, { tables: 'all', install: true, ...follow });
@@ -193,7 +190,6 @@ export class TestBed {
     class AppModule {}
     Module({
       imports: [CoherentCacheModule.forRoot({ metrics, database, fillsInFlightMax: 1_024 })],
-      providers,
       controllers: [
         this.controllerOf({ price: 'select price from toys where id = 1', ...routes }),
         workController(works),

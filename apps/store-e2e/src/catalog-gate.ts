@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { until } from '@toystore/harness';
 
 /** A proxy in front of the catalog that can delay its responses for one product, as a slow network would. */
 export class CatalogGate {
   private held: (() => void)[] | undefined;
-  private readonly waiting: (() => void)[] = [];
 
   private constructor(
     private readonly server: Server,
@@ -27,10 +27,8 @@ export class CatalogGate {
             response.writeHead(reply.statusCode ?? 502, reply.headers);
             reply.pipe(response);
           };
-          if (gate.held !== undefined && incoming.url === heldPath && incoming.method === 'GET') {
-            gate.held.push(passOn);
-            for (const wake of gate.waiting.splice(0)) wake();
-          } else passOn();
+          if (gate.held !== undefined && incoming.url === heldPath && incoming.method === 'GET') gate.held.push(passOn);
+          else passOn();
         },
       );
       outgoing.on('error', () => response.destroy());
@@ -49,7 +47,7 @@ export class CatalogGate {
 
   /** Resolves when the catalog has responded to a request for the product and the proxy is holding that response. */
   async responseHeld(): Promise<void> {
-    while ((this.held?.length ?? 0) === 0) await new Promise<void>((resolve) => this.waiting.push(resolve));
+    await until('a response is held', () => (this.held?.length ?? 0) > 0, 240_000);
   }
 
   release(): void {

@@ -1,8 +1,8 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StoreClient, UndiciTransport } from '@toystore/contracts';
-import { polling, type Until } from '@toystore/harness';
+import { polling, type Until, writeToyList } from '@toystore/harness';
 import { type LocalStore, type ProcessExit, startStore } from '@toystore/lab';
 import { StallTolerantClient } from './stall-tolerant-client.js';
 
@@ -17,7 +17,7 @@ export interface StoreUnderTest {
   stop(): Promise<void>;
 }
 
-export const toys = ['tux', 'whale', 'fox', 'elephant', 'dolphin', 'monopoly', 'lego', 'marbles', 'frisbee', 'bicycle'];
+export { toys } from '@toystore/harness';
 
 /** Starts a store of real processes (five by default) on free ports, with a temporary data folder. */
 export async function startStoreUnderTest({
@@ -37,13 +37,7 @@ export async function startStoreUnderTest({
 } = {}): Promise<StoreUnderTest> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-e2e-'));
   const settings = { ...env };
-  if (stock !== undefined) {
-    settings['TOYS_CSV'] = join(dataDir, 'toys.csv');
-    await writeFile(
-      settings['TOYS_CSV'],
-      ['name,quantity,price', ...toys.map((name) => `${name},${stock},9.99`)].join('\n') + '\n',
-    );
-  }
+  if (stock !== undefined) settings['TOYS_CSV'] = await writeToyList(dataDir, stock);
   const exits: (ProcessExit & { name: string })[] = [];
   const store = await startStore({
     port,

@@ -1,4 +1,4 @@
-import { products } from './chaos-store.js';
+import { toys } from '@toystore/harness';
 import type { FaultMix } from './faults/fault-plan.js';
 import { type LiveCampaign, type LiveOptions, type LiveVerdict, runLive } from './live-run.js';
 import { shop } from './shopping/shopper.js';
@@ -26,7 +26,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     faults: { ...options, cutShare: options.cutShare ?? 0 },
     shoppers: (shopping, random) =>
       Array.from({ length: options.shoppers }, (_, id) =>
-        shop({ ...shopping, id, random: random.split(), behaviour: { kind: 'browses', products } }),
+        shop({ ...shopping, id, random: random.split(), behaviour: { kind: 'browses', products: toys } }),
       ),
     isDone(seconds, { sales }) {
       options.onProgress?.({ seconds: Math.round(seconds), acknowledged: sales.length });

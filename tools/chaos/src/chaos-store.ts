@@ -1,23 +1,11 @@
-import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { toys, writeToyList } from '@toystore/harness';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { recoveryLimitMs } from './faults/nemesis.js';
 import type { FrontendAddress } from './shopping/frontend-address.js';
 import type { LeaseTimes } from './verdict/sale-delay.js';
 import { StockBound } from './verdict/stock-bound.js';
 
-export const products = [
-  'tux',
-  'whale',
-  'fox',
-  'elephant',
-  'dolphin',
-  'monopoly',
-  'lego',
-  'marbles',
-  'frisbee',
-  'bicycle',
-];
 /** More stock than a run can sell, so nothing is restocked. */
 const endlessStock = 10_000_000;
 /** The highest restock level that the catalog accepts. */
@@ -56,8 +44,7 @@ export async function withChaosStore<T>(
   run: (running: ChaosStore) => Promise<T>,
 ): Promise<T> {
   await mkdir(dataDir, { recursive: true });
-  const csv = join(dataDir, 'toys.csv');
-  await writeFile(csv, ['name,quantity,price', ...products.map((name) => `${name},${stock},9.99`)].join('\n') + '\n');
+  const csv = await writeToyList(dataDir, stock);
   const store = await startStore({
     port: 'free',
     dataDir,
@@ -74,7 +61,7 @@ export async function withChaosStore<T>(
     },
   });
   const bound = new StockBound();
-  for (const name of products) bound.learn(name, stock);
+  for (const name of toys) bound.learn(name, stock);
   try {
     const addresses = store.services.flatMap(({ name, spec }) =>
       spec.kind === 'frontend' ? [{ name, url: spec.url }] : [],

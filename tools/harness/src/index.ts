@@ -8,4 +8,5 @@ export { program } from './servers/installed-programs.js';
 export { hasPostgres, type PostgresSetup, startPostgres, startPostgresPair, startStandby } from './servers/postgres.js';
 export { hasPooler, type Pooler, redirectPooler, startPooler } from './servers/postgres-poolers.js';
 export type { TestServer } from './servers/test-server.js';
+export { toys, writeToyList } from './toy-list.js';
 export { polling, type Until, until } from './until.js';

@@ -34,6 +34,10 @@ export class RunningProgram {
     });
   }
 
+  get isRunning(): boolean {
+    return this.child.pid !== undefined && (this.child.exitCode ?? this.child.signalCode) === null;
+  }
+
   /** Resolves to the whole output once it contains `text`. Rejects if the program ends first. */
   printed(text: string | RegExp): Promise<string> {
     return new Promise((resolve, reject) => {
@@ -50,10 +54,14 @@ export class RunningProgram {
     });
   }
 
-  /** Signals the process group, unless the program has ended. Resolves like `ended`. */
+  /** Signals the process group, unless the program has ended. */
+  signal(signal: NodeJS.Signals): void {
+    if (this.isRunning) sendSignal(-(this.child.pid as number), signal);
+  }
+
+  /** Sends a signal, and resolves like `ended`. */
   end(signal: NodeJS.Signals): Promise<number | NodeJS.Signals | null> {
-    const { pid, exitCode, signalCode } = this.child;
-    if (pid !== undefined && (exitCode ?? signalCode) === null) sendSignal(-pid, signal);
+    this.signal(signal);
     return this.ended;
   }
 }

@@ -103,14 +103,11 @@ export class JobFleet {
   }
 
   /** Waits until one of these processes is the serving leader, and returns it. */
-  async leaderAmong(processes: readonly JobProcess[]): Promise<JobProcess> {
-    let leader: JobProcess | undefined;
-    await this.until(`one of ${processes.map(({ id }) => id).join(', ')} serves`, async () => {
+  leaderAmong(processes: readonly JobProcess[]): Promise<JobProcess> {
+    return this.until(`one of ${processes.map(({ id }) => id).join(', ')} serves`, async () => {
       const states = await Promise.all(processes.map((each) => each.call<ElectionState>('state')));
-      leader = processes[states.findIndex(({ serving }) => serving)];
-      return leader !== undefined;
+      return processes[states.findIndex(({ serving }) => serving)];
     });
-    return leader as JobProcess;
   }
 
   readonly until: Until = polling({ limitMs: waitMs, everyMs: 25, details: () => new Set(this.events) });

@@ -1,18 +1,18 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, type Dispatcher, request } from 'undici/index.js';
 import type { LedgerState, Step } from './member-process.js';
 import { freePort } from '@quorumkit/leader/testing';
+import { RunningProgram } from '@toystore/harness';
 import { bundleTestProgram } from '@toystore/packing/test-program';
 
 const program = await bundleTestProgram(new URL('../../dist/programs/member-process.js', import.meta.url));
 
 /** One process of the test application. It keeps its URL across restarts. */
 export class FleetMember {
+  /** The exit code and last output of the process if it has exited by itself. */
+  failure: string | undefined;
   private readonly agent = new Agent();
-  private child: ChildProcess | undefined;
-  private output = '';
+  private running: RunningProgram | undefined;
 
   private constructor(
     readonly url: string,
@@ -28,25 +28,14 @@ export class FleetMember {
 
   start(): void {
     const { NODE_OPTIONS: _, ...env } = process.env;
-    const child = spawn(process.execPath, [program, ...this.args], { stdio: ['ignore', 'pipe', 'pipe'], env });
-    const onOutput = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-4000));
-    child.stdout.on('data', onOutput);
-    child.stderr.on('data', onOutput);
-    this.child = child;
-  }
-
-  /** The exit code and last output of the process if it has exited by itself, and otherwise undefined. */
-  get failure(): string | undefined {
-    const { exitCode } = this.child ?? {};
-    return exitCode == null ? undefined : `${this.url} ended with code ${exitCode}: ${this.output}`;
+    const running = (this.running = new RunningProgram(process.execPath, [program, ...this.args], { env }));
+    void running.ended.then((code) => {
+      if (code !== 'SIGKILL') this.failure = `${this.url} ended with ${code}: ${running.output.slice(-4000)}`;
+    });
   }
 
   async kill(): Promise<void> {
-    const { child } = this;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    const exited = once(child, 'exit');
-    child.kill('SIGKILL');
-    await exited;
+    await this.running?.end('SIGKILL');
   }
 
   async dispose(): Promise<void> {
@@ -55,9 +44,9 @@ export class FleetMember {
   }
 
   async pause(ms: number): Promise<void> {
-    this.child?.kill('SIGSTOP');
+    this.running?.signal('SIGSTOP');
     await sleep(ms);
-    this.child?.kill('SIGCONT');
+    this.running?.signal('SIGCONT');
   }
 
   /** Returns the member's state, or undefined if it does not respond. */

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { freePort } from '@quorumkit/leader/testing';
-import { hasEtcd, startEtcd, type TestServer } from '@toystore/harness';
+import { hasEtcd, RunningProgram, startEtcd, type TestServer } from '@toystore/harness';
 
 const run = promisify(execFile);
 
@@ -37,12 +37,11 @@ const namespace = {
 /** The API server of a cluster without nodes, on loopback. It validates and stores objects, but runs no pods. */
 export class ApiServer {
   readonly namespace = namespace.metadata.name;
-  private controllers: ChildProcess | undefined;
-  private scheduler: ChildProcess | undefined;
 
   private constructor(
     private readonly etcd: TestServer,
-    private readonly guard: ChildProcess,
+    /** The API server and its clients, in the order in which they are stopped. */
+    private readonly programs: RunningProgram[],
     private readonly folder: string,
     private readonly access: { readonly port: number; readonly token: string },
   ) {}
@@ -57,8 +56,7 @@ export class ApiServer {
     await writeFile(inFolder('tokens.csv'), `${token},tester,1,"system:masters"\n`);
     await writeFile(inFolder('kubeconfig'), JSON.stringify(clientOf(port, token)));
     await writeFile(inFolder('namespace.json'), JSON.stringify(namespace));
-    const program = [
-      'kube-apiserver',
+    const running = new RunningProgram('kube-apiserver', [
       `--etcd-servers=${etcd.url.replace('etcd:', 'http:')}`,
       `--secure-port=${port}`,
       '--bind-address=127.0.0.1',
@@ -70,15 +68,14 @@ export class ApiServer {
       `--token-auth-file=${inFolder('tokens.csv')}`,
       '--authorization-mode=RBAC',
       '--service-cluster-ip-range=10.0.0.0/24',
-    ];
-    const server = new ApiServer(etcd, startGuarded(program, inFolder('log')), folder, { port, token });
+    ]);
+    const server = new ApiServer(etcd, [running], folder, { port, token });
     try {
       await server.run('timeout 180 sh -c "until kubectl get --raw /readyz; do sleep 1; done" 2>&1');
       await server.run(`kubectl create -f ${inFolder('namespace.json')}`);
     } catch (cause) {
-      const { stdout } = await server.run(`tail -n 20 ${inFolder('log')}`);
       await server.stop();
-      throw new Error(`The API server did not become ready: ${stdout}`, { cause });
+      throw new Error(`The API server did not become ready: ${running.output.slice(-4000)}`, { cause });
     }
     return server;
   }
@@ -105,47 +102,30 @@ export class ApiServer {
 
   /** Starts the real controllers that create and replace the pods of StatefulSets, and maintain disruption budgets. */
   startControllers(): void {
-    const program = [
-      'kube-controller-manager',
-      `--kubeconfig=${join(this.folder, 'kubeconfig')}`,
+    this.startClient('kube-controller-manager', [
       '--controllers=statefulset,disruption,serviceaccount',
       // The default of this feature gate depends on the Kubernetes release. This project's documentation assumes that
       // it is off.
       '--feature-gates=MaxUnavailableStatefulSet=false',
-      '--leader-elect=false',
-      '--secure-port=0',
       '--kube-api-qps=200',
-    ];
-    this.controllers = startGuarded(program, join(this.folder, 'controllers.log'));
+    ]);
   }
 
   /** Starts the real scheduler, which assigns pods to the Node objects that a test has created. */
   startScheduler(): void {
-    const kubeconfig = `--kubeconfig=${join(this.folder, 'kubeconfig')}`;
-    const program = ['kube-scheduler', kubeconfig, '--leader-elect=false', '--secure-port=0'];
-    this.scheduler = startGuarded(program, join(this.folder, 'scheduler.log'));
+    this.startClient('kube-scheduler', []);
   }
 
   async stop(): Promise<void> {
-    if (this.scheduler) await stopGuarded(this.scheduler);
-    if (this.controllers) await stopGuarded(this.controllers);
-    await stopGuarded(this.guard);
+    for (const program of this.programs) await program.end('SIGTERM');
     await this.etcd.dispose();
     await rm(this.folder, { recursive: true, force: true });
   }
-}
 
-/** A wrapper shell kills the program when its input closes, which also happens if the test process is killed. */
-function startGuarded(program: readonly string[], logPath: string): ChildProcess {
-  return spawn('sh', ['-c', '"$@" 2>"$0" & cat >/dev/null; kill $!; wait $!', logPath, ...program], {
-    stdio: ['pipe', 'ignore', 'inherit'],
-  });
-}
-
-async function stopGuarded(guard: ChildProcess): Promise<void> {
-  const exited = once(guard, 'exit');
-  guard.stdin?.end();
-  await exited;
+  private startClient(command: string, args: readonly string[]): void {
+    const common = [`--kubeconfig=${join(this.folder, 'kubeconfig')}`, '--leader-elect=false', '--secure-port=0'];
+    this.programs.unshift(new RunningProgram(command, [...common, ...args]));
+  }
 }
 
 function clientOf(port: number, token: string): unknown {

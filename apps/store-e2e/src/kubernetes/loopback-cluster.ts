@@ -1,19 +1,16 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
-import { createWriteStream } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { RunningProgram } from '@toystore/harness';
 import { until } from '../store-under-test.js';
 import type { KubernetesObject } from './manifest.js';
 import { type Pod, Pods, portOf } from './pods.js';
 
 export const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** A preload that ends a child process when the test process ends, even if the test is killed. */
-const orphanGuard = new URL('../../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href;
 
 /** What the container image contributes to a pod, in addition to the manifest. */
 export interface Image {
@@ -28,7 +25,7 @@ export interface Image {
  */
 export class LoopbackCluster {
   private readonly network = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
-  private readonly processes = new Map<Pod, ChildProcess>();
+  private readonly processes = new Map<Pod, RunningProgram>();
   private pods = this.podsOf([]);
 
   private constructor(
@@ -85,8 +82,7 @@ export class LoopbackCluster {
 
   /** Kills all pods, starts those of `objects` on the same volumes, and resolves when their probes succeed. */
   async replacePods(objects: readonly KubernetesObject[]): Promise<void> {
-    const running = [...this.processes.values()].filter(isRunning);
-    await Promise.all(running.map((child) => (child.kill('SIGKILL'), once(child, 'exit'))));
+    await Promise.all([...this.processes.values()].map((running) => running.end('SIGKILL')));
     this.pods = this.podsOf(objects);
     for (const pod of this.pods.all) await this.launch(pod);
     for (const pod of this.pods.all) await this.untilReady(pod);
@@ -113,15 +109,8 @@ export class LoopbackCluster {
   private async launch(pod: Pod): Promise<void> {
     await mkdir(this.volumeOf(pod.name), { recursive: true });
     const args = pod.container.args ?? this.image.args ?? [];
-    const child = spawn(process.execPath, [`--import=${orphanGuard}`, ...args], {
-      cwd: checkout,
-      env: this.environmentOf(pod),
-      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    });
-    const log = createWriteStream(this.logOf(pod));
-    child.stdout?.pipe(log, { end: false });
-    child.stderr?.pipe(log, { end: false });
-    this.processes.set(pod, child);
+    const env = this.environmentOf(pod);
+    this.processes.set(pod, new RunningProgram(process.execPath, args, { cwd: checkout, env }));
   }
 
   private environmentOf(pod: Pod): NodeJS.ProcessEnv {
@@ -141,11 +130,12 @@ export class LoopbackCluster {
   }
 
   private async untilReady(pod: Pod): Promise<void> {
+    const running = this.processes.get(pod) as RunningProgram;
     const { startupProbe, readinessProbe, livenessProbe } = pod.container;
     for (const { httpGet } of [startupProbe, readinessProbe, livenessProbe].filter((probe) => probe !== undefined)) {
       const url = `http://${pod.address}:${portOf(pod, httpGet.port)}${httpGet.path}`;
       const isUp = async (): Promise<boolean> => {
-        if (!isRunning(this.processes.get(pod))) throw new Error('Its process has ended.');
+        if (!running.isRunning) throw new Error('Its process has ended.');
         return fetch(url).then(
           ({ ok }) => ok,
           () => false,
@@ -154,17 +144,8 @@ export class LoopbackCluster {
       try {
         await until(`${url} responds with success`, isUp, 180_000);
       } catch (cause) {
-        const log = await readFile(this.logOf(pod), 'utf8');
-        throw new Error(`${pod.name} is not ready: ${log.slice(-2000)}`, { cause });
+        throw new Error(`${pod.name} is not ready: ${running.output.slice(-2000)}`, { cause });
       }
     }
   }
-
-  private logOf({ name }: Pod): string {
-    return join(this.folder, `${name}.log`);
-  }
-}
-
-function isRunning(process: ChildProcess | undefined): boolean {
-  return process?.exitCode === null && process.signalCode === null;
 }

@@ -1,11 +1,10 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@quorumkit/leader/testing';
-import { until } from '../store-under-test.js';
+import { RunningProgram } from '@toystore/harness';
 
 /** The monitoring configuration files that operators copy. */
 export const monitoringFolder = fileURLToPath(new URL('../../../../docs/monitoring/', import.meta.url));
@@ -31,7 +30,7 @@ export interface Series {
 export class Prometheus {
   private constructor(
     readonly url: string,
-    private readonly guard: ChildProcess,
+    private readonly running: RunningProgram,
     private readonly folder: string,
   ) {}
 
@@ -46,26 +45,13 @@ export class Prometheus {
       await writeFile(join(folder, file), spedUp(movedTo(port, text), timesFaster));
     }
     const address = `127.0.0.1:${await freePort()}`;
-    const program = [
-      'prometheus',
+    const running = new RunningProgram('prometheus', [
       `--config.file=${join(folder, 'prometheus.yml')}`,
       `--storage.tsdb.path=${join(folder, 'data')}`,
       `--web.listen-address=${address}`,
-      '--log.level=warn',
-    ];
-    // The wrapper shell kills Prometheus when the shell's input closes, which also happens if the test process is
-    // killed.
-    const guard = spawn('sh', ['-c', '"$@" & cat >/dev/null; kill $!; wait $!', 'sh', ...program], {
-      stdio: ['pipe', 'ignore', 'inherit'],
-    });
-    const prometheus = new Prometheus(`http://${address}`, guard, folder);
-    await until('Prometheus is ready', () =>
-      fetch(`${prometheus.url}/-/ready`).then(
-        ({ ok }) => ok,
-        () => false,
-      ),
-    );
-    return prometheus;
+    ]);
+    await running.printed('Server is ready to receive web requests');
+    return new Prometheus(`http://${address}`, running, folder);
   }
 
   async query(expression: string): Promise<readonly Series[]> {
@@ -86,9 +72,7 @@ export class Prometheus {
   }
 
   async stop(): Promise<void> {
-    const exited = once(this.guard, 'exit');
-    this.guard.stdin?.end();
-    await exited;
+    await this.running.end('SIGTERM');
     await rm(this.folder, { recursive: true, force: true });
   }
 

@@ -55,7 +55,7 @@ export async function benchFollowReads({ rounds = 15 } = {}): Promise<readonly M
       measurements.push(await PrivateDatabase.during((database) => measure(database, setup)));
       measurements.push(await PrivateDatabase.during((database) => measureCrud(database, setup)));
     } finally {
-      redis?.stop();
+      await redis?.stop();
     }
   }
   return measurements;

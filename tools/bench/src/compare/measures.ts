@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { RunningProgram } from '@toystore/harness';
 import { findFreeBasePort, type LocalStore } from '@toystore/lab';
 import { killLeaderOnce } from '../failover/failover.js';
 import { type LoadFigures, loadGet } from '../harness/http-load.js';
@@ -16,7 +17,6 @@ import { hits } from './hits.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
 import { outageSeconds } from './outage.js';
 import { shopping } from './shopping.js';
-import { whileOpen } from './while-open.js';
 
 export const measureNames = [
   'orders',
@@ -138,7 +138,11 @@ async function secondsUntilOpen(checkout: string): Promise<number> {
   const dataDir = await newFolder('toystore-bench-');
   const args = [labMainOf(checkout), 'up', '--port', String(await findFreeBasePort()), '--data-dir', dataDir];
   const startedAtMs = performance.now();
-  const openAtMs = await whileOpen({ command: process.execPath, args, cwd: checkout }, async () => performance.now());
+  const lab = new RunningProgram(process.execPath, args, { cwd: checkout });
+  await lab.printed(' is open');
+  const openAtMs = performance.now();
+  await lab.end('SIGTERM');
+  await lab.closed;
   await rm(dataDir, { recursive: true });
   return (openAtMs - startedAtMs) / 1000;
 }

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { polling } from '@toystore/harness';
 import type { LocalStore } from '@toystore/lab';
 import { whileOrdering } from '../store/order-load.js';
 
 const shoppers = 4;
 const waitLimitMs = 60_000;
+const until = polling({ limitMs: waitLimitMs, everyMs: 50 });
 
 /** Measures the time from `kill -9` of all replicas until an order first sent after the kill is acknowledged. */
 export function outageSeconds(store: LocalStore): Promise<number> {
@@ -14,12 +16,10 @@ export function outageSeconds(store: LocalStore): Promise<number> {
     await Promise.all(replicas.map(({ name }) => store.kill(name)));
     const deadAtMs = performance.now();
     store.startDead();
-    for (; performance.now() < deadAtMs + waitLimitMs; await sleep(50)) {
-      const next = samples.find(({ startedAtMs }) => startedAtMs > deadAtMs);
-      if (next === undefined) continue;
-      await store.waitUntilReady({ limitMs: waitLimitMs });
-      return (next.acknowledgedAtMs - killedAtMs) / 1000;
-    }
-    throw new Error(`No order was acknowledged within ${waitLimitMs / 1000} s of the restart of all replicas.`);
+    const next = await until('an order is acknowledged after the restart of all replicas', () =>
+      samples.find(({ startedAtMs }) => startedAtMs > deadAtMs),
+    );
+    await store.waitUntilReady({ limitMs: waitLimitMs });
+    return (next.acknowledgedAtMs - killedAtMs) / 1000;
   });
 }

@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto';
+import { toys } from '@toystore/harness';
 import type { LocalStore } from '@toystore/lab';
 import { interleavedRounds, type Schedule, warmUpInTurns } from '../harness/interleaved-rounds.js';
-import { benchProducts, randomProduct } from '../store/bench-store.js';
+import { randomProduct } from '../store/bench-store.js';
 import { lightOrderLoad, orderRequest } from '../store/light-order-load.js';
 import { type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared } from './comparison.js';
@@ -9,7 +10,7 @@ import { budgets, type Compared } from './comparison.js';
 const connections = 5;
 const leadInSeconds = 0.25;
 /** The cache has evicted each of these long before it is queried again. */
-const products = [...benchProducts, ...Array.from({ length: 90 }, (_, offset) => `toy-${offset}`)];
+const products = [...toys, ...Array.from({ length: 90 }, (_, offset) => `toy-${offset}`)];
 
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nhost: shop\r\n\r\n`;
 const query = (): string => get(`/products/${randomProduct()}`);

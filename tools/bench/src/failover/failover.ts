@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { polling } from '@toystore/harness';
 import type { LocalStore } from '@toystore/lab';
 import { quantile } from '../harness/figures.js';
 import type { Measurement } from '../harness/measurement.js';
@@ -12,6 +13,7 @@ import { type OrderSample, whileOrdering } from '../store/order-load.js';
  */
 export const killsDefault = 200;
 const killsMax = 10_000;
+const limitMs = 60_000;
 /** Time from `kill -9` of the leader to the next acknowledged order. */
 const goalMs = { p50: 150, p99: 600 } as const;
 
@@ -85,7 +87,9 @@ export async function killLeaderOnce(store: LocalStore, samples: OrderSample[]):
   const killedAtMs = performance.now();
   const offset = samples.length;
   await store.kill(name, 'SIGKILL');
-  const first = await firstSentAfter(samples, { killedAtMs, offset });
+  const first = await polling({ limitMs, everyMs: 1 })('an order is acknowledged after the kill', () =>
+    samples.slice(offset).find(({ startedAtMs, tries }) => startedAtMs >= killedAtMs || tries > 1),
+  );
   store.start(name);
   // Let the restarted replica catch up, or the next kill would leave two of the three replicas unavailable.
   await waitUntilCaughtUp(store, name);
@@ -101,37 +105,17 @@ function longestGap(samples: readonly OrderSample[], { fromMs, toMs }: { fromMs:
   return Math.max(...times.slice(1).map((atMs, offset) => atMs - (times[offset] as number)));
 }
 
-async function firstSentAfter(
-  samples: OrderSample[],
-  { killedAtMs, offset }: { killedAtMs: number; offset: number },
-): Promise<OrderSample> {
-  const deadline = performance.now() + 60_000;
-  let next = offset;
-  while (performance.now() < deadline) {
-    for (; next < samples.length; next++) {
-      const sample = samples[next] as OrderSample;
-      if (sample.startedAtMs >= killedAtMs || sample.tries > 1) return sample;
-    }
-    await sleep(1);
-  }
-  throw new Error('No order was acknowledged within 60 s of the kill; see the logs of the replicas.');
-}
-
 /** A replica counts as caught up if it lags by at most this many entries. */
 export const lagMax = 64;
 
 async function waitUntilCaughtUp(store: LocalStore, name: string): Promise<void> {
-  await store.waitUntilReady({ limitMs: 60_000, names: [name] });
-  const deadline = performance.now() + 60_000;
-  while (performance.now() < deadline) {
+  await store.waitUntilReady({ limitMs, names: [name] });
+  await polling({ limitMs, everyMs: 100 })(`${name} has caught up after its restart`, async () => {
     const { services } = await store.status();
     const replica = services.find((service) => service.name === name);
     const leader = services.find((service) => service.role === 'leader');
     // A replica that has not responded yet does not count as caught up, or the next kill could leave two of three down.
-    if (typeof leader?.commitIndex === 'number' && typeof replica?.appliedIndex === 'number') {
-      if (leader.commitIndex - replica.appliedIndex <= lagMax) return;
-    }
-    await sleep(100);
-  }
-  throw new Error(`${name} did not catch up within 60 s of its restart.`);
+    if (typeof leader?.commitIndex !== 'number' || typeof replica?.appliedIndex !== 'number') return false;
+    return leader.commitIndex - replica.appliedIndex <= lagMax;
+  });
 }

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { logVersionMin } from '@toystore/contracts';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { OrderStateMachine, type RecordedSale } from '@toystore/domain/order';
+import { toys } from '@toystore/harness';
 import { writeStoreFile } from '@toystore/lab';
-import { benchProducts } from '../store/bench-store.js';
 
 const dayMs = 24 * 60 * 60 * 1000;
 const salesPerEntry = 250;
@@ -23,7 +23,7 @@ export async function writeGrownStore(
   const ledger = new OrderStateMachine();
   const endsAt = Date.now();
   const startsAt = endsAt - days * dayMs;
-  const products = benchProducts.map((name) => ({ name, quantity: 100_000_000, priceCents: 999 }));
+  const products = toys.map((name) => ({ name, quantity: 100_000_000, priceCents: 999 }));
   let index = 1;
   const sell = (command: Parameters<typeof stock.apply>[0]['command']): void =>
     void stock.apply({ index: index++, term, time: startsAt, command });
@@ -60,7 +60,7 @@ export async function writeGrownStore(
 }
 
 function saleOf(number: number): RecordedSale {
-  const name = benchProducts[number % benchProducts.length] as string;
+  const name = toys[number % toys.length] as string;
   return { key: randomUUID(), fingerprint, name, quantity: 1, outcome: 'sold' };
 }
 

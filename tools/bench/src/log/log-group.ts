@@ -1,8 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
+import { until } from '@toystore/harness';
 import type { ReplicaOrder, ReplicaReport } from './replicated-log-protocol.js';
 
 export type Proposed = Extract<ReplicaReport, { kind: 'proposed' }>;
@@ -52,14 +52,8 @@ export class LogGroup {
     await Promise.all(this.replicas.map(stopReplica));
   }
 
-  private async leader(): Promise<Replica> {
-    const deadline = performance.now() + 30_000;
-    while (performance.now() < deadline) {
-      const leader = this.replicas.find(({ leads }) => leads);
-      if (leader !== undefined) return leader;
-      await sleep(10);
-    }
-    throw new Error('no replica became leader within 30 s');
+  private leader(): Promise<Replica> {
+    return until('a replica is the leader', () => this.replicas.find(({ leads }) => leads));
   }
 }
 

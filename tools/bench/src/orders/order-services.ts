@@ -1,9 +1,9 @@
-import { hasPostgres, startPostgresPair } from '@toystore/harness';
+import { hasPostgres, startPostgresPair, toys } from '@toystore/harness';
 import type { LocalStore } from '@toystore/lab';
 import { cpuMicrosOf, cpuMicrosOfFamily } from '../harness/cpu-time.js';
 import { postmasterOf } from '../harness/postmaster.js';
 import { startBenchServer } from '../harness/server-process.js';
-import { benchProducts, pidOf } from '../store/bench-store.js';
+import { pidOf } from '../store/bench-store.js';
 import { orderServiceNames } from './order-service-names.js';
 
 /** A service that implements the store's `POST /orders`. */
@@ -46,7 +46,7 @@ export async function plainService(): Promise<OrderService | undefined> {
   const { primary, standby } = await startPostgresPair();
   const dispose = async (): Promise<void> => void (await Promise.all([primary.dispose(), standby.dispose()]));
   try {
-    const env = { DATABASE_URL: primary.url, TOYS: benchProducts.join() };
+    const env = { DATABASE_URL: primary.url, TOYS: toys.join() };
     const service = await startBenchServer('orders/plain-order-service.js', env);
     const servers = [primary, standby].map(postmasterOf);
     return {

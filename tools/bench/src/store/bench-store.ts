@@ -1,24 +1,11 @@
 import { randomInt } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
+import { toys, writeToyList } from '@toystore/harness';
 import { startStore, type LocalStore } from '@toystore/lab';
 import { newFolder } from '../harness/scratch-folder.js';
 
-export const benchProducts = [
-  'tux',
-  'whale',
-  'fox',
-  'elephant',
-  'dolphin',
-  'monopoly',
-  'lego',
-  'marbles',
-  'frisbee',
-  'bicycle',
-];
-
 /** Shoppers pick at random, because in lockstep they would all contend for the same database row. */
-export const randomProduct = (): string => benchProducts[randomInt(benchProducts.length)] as string;
+export const randomProduct = (): string => toys[randomInt(toys.length)] as string;
 
 interface BenchStoreOptions {
   readonly env?: Record<string, string>;
@@ -33,11 +20,10 @@ interface BenchStoreOptions {
  */
 export async function withStore<T>(
   measure: (store: LocalStore) => Promise<T>,
-  { env = {}, products = benchProducts, start = startStore }: BenchStoreOptions = {},
+  { env = {}, products, start = startStore }: BenchStoreOptions = {},
 ): Promise<T> {
   const dataDir = await newFolder('toystore-bench-');
-  const csv = join(dataDir, 'toys.csv');
-  await writeFile(csv, ['name,quantity,price', ...products.map((name) => `${name},100000000,9.99`)].join('\n') + '\n');
+  const csv = await writeToyList(dataDir, 100_000_000, products);
   try {
     const store = await start({ port: 'free', dataDir, env: { ...env, TOYS_CSV: csv } });
     const measured = await measure(store).finally(() => store.stop());

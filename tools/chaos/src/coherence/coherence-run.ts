@@ -1,6 +1,6 @@
+import { toys } from '@toystore/harness';
 import { mutantCalled } from '@toystore/simulate/mutants/choose';
 import { plant } from '@toystore/simulate/mutants/plant';
-import { products } from '../chaos-store.js';
 import { type LiveCampaign, type LiveOptions, type LiveVerdict, runLive } from '../live-run.js';
 import { shop } from '../shopping/shopper.js';
 import { ChangeClock } from './change-clock.js';
@@ -53,8 +53,8 @@ export async function runCoherence(options: CoherenceOptions): Promise<Coherence
   const campaign: LiveCampaign = {
     faults: { victims: ['catalog', 'frontend', 'frontend'], pauseShare: 0.33, cutShare: 0.42, meanGapMs },
     shoppers(shopping, random) {
-      const shared = { ...shopping, products, tally, changeClock };
-      const buying = products.map((product, id) => {
+      const shared = { ...shopping, products: toys, tally, changeClock };
+      const buying = toys.map((product, id) => {
         const onSale = (): void => changeClock.noteChange(product, performance.now());
         return shop({ ...shopping, id, random: random.split(), behaviour: { kind: 'buys', product, onSale } });
       });

@@ -4,9 +4,8 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
-import { Relay, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
+import { polling, Relay, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { PriceTable } from './price-table.js';
 
 export interface FleetOptions {
@@ -17,7 +16,6 @@ export interface FleetOptions {
   readonly isPartitionable?: boolean;
   /** The script that each instance runs. It must call `servePrices`. */
   readonly program?: URL;
-  readonly environment?: Readonly<Record<string, string>>;
 }
 
 export interface PriceInstance {
@@ -29,7 +27,7 @@ export interface PriceInstance {
   toLog?: Relay;
 }
 
-const startMs = 180_000;
+const until = polling({ limitMs: 180_000, everyMs: 50 });
 
 /** Runs several instances of the price service as processes that share a dedicated PostgreSQL server. */
 export class PriceFleet {
@@ -65,10 +63,9 @@ export class PriceFleet {
   }
 
   async start(instance: PriceInstance): Promise<void> {
-    const { engine, environment, program = new URL('price-process.js', import.meta.url) } = this.options;
+    const { engine, program = new URL('price-process.js', import.meta.url) } = this.options;
     const env = {
       ...process.env,
-      ...environment,
       ...(engine === 'folders' ? this.asMember(instance) : await this.onServer(instance)),
       ENGINE: engine,
       PORT: String(instance.port),
@@ -100,13 +97,7 @@ export class PriceFleet {
   }
 
   async untilAllCache(): Promise<void> {
-    const deadline = performance.now() + startMs;
-    for (const port of this.ports) {
-      while (!(await isHit(port))) {
-        if (performance.now() > deadline) throw new Error(`The instance on port ${port} does not cache.`);
-        await sleep(50);
-      }
-    }
+    for (const port of this.ports) await until(`the instance on port ${port} caches`, () => isHit(port));
   }
 
   private async open(): Promise<void> {
