@@ -155,8 +155,10 @@ describe('the recipe for a route that shows toys [needs a POSIX shell]', () => {
   });
 
   it('is served once a broken injection is fixed, and shows the stock after each sale', async () => {
-    write(moduleFile, brokenModule());
+    write(moduleFile, recipe('related-module').replace('[ProductsModule]', '[]'));
     const serve = start('nx run-many -t serve -p frontend,order,catalog');
+    await untilPrinted(serve, 'The build failed');
+    write(moduleFile, brokenModule());
     await untilPrinted(serve, 'It starts again when you save a source file');
     write(moduleFile, recipe('related-module'));
     await untilPrinted(serve, 'The toy store is open');

@@ -30,6 +30,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
   const tasks: ChildProcess[] = [];
   let copy: string;
   let source: string;
+  let original: string;
   let output = '';
   let port: number;
 
@@ -66,12 +67,14 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     rmSync(copy, { recursive: true, force: true });
   });
 
-  it('starts the store on the port from .env.local, with human-readable logs instead of JSON', async () => {
+  it('starts no service if the first build fails', async () => {
     const { graph, tasks: plan } = await taskGraph('serve frontend');
     const inspect = ['--inspect=order-3', `--inspect-port=${await freePort()}`];
     port = await findFreeBasePort();
     copyCheckout(copy, parts);
     writeFileSync(join(copy, '.env.local'), `PORT=${port}\n`);
+    original = readFileSync(source, 'utf8');
+    saveByRename(`${original}const unused = 1;\n`);
     // The lab's commands run without this secret in their environment.
     const env = { PATH: process.env['PATH'], CLUSTER_SECRET: 'a secret that only the tasks of nx serve have' };
     for (const { target, overrides } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
@@ -82,6 +85,16 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
       for (const stream of [task.stdout, task.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
       tasks.push(task);
     }
+
+    await untilPrinted('The build failed');
+
+    expect(Object.keys(plan.tasks)).not.toContain('frontend:build');
+    expect(output).toContain('TS6133');
+    expect(output).not.toContain('listening');
+  });
+
+  it('starts the store after the next save, on the port from .env.local and with human-readable logs', async () => {
+    saveByRename(original);
 
     await untilPrinted(`The toy store is open: http://127.0.0.1:${port}`);
     const order = await fetch(`http://127.0.0.1:${port}/orders`, {
@@ -114,8 +127,6 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
   });
 
   it('keeps serving after a compile error, and restarts the frontend when the fix is saved by an atomic rename', async () => {
-    const original = readFileSync(source, 'utf8');
-
     saveByRename(`${original}export const broken: number = '';\n`);
     await untilPrinted('The build failed');
     expect(output).toContain('TS2322');

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { filesIn, projectFolders, unlessRemoved } from './project-files.js';
 
@@ -11,7 +11,11 @@ export function announceBuild(checkout: string): void {
   writeFileSync(markerOf(checkout), randomUUID());
 }
 
-/** A value that changes whenever a build has succeeded. */
+export function forgetBuild(checkout: string): void {
+  rmSync(markerOf(checkout), { force: true });
+}
+
+/** A value that changes whenever a build has succeeded. It is undefined until the `watch` task's first success. */
 export function lastBuild(checkout: string): string | undefined {
   return unlessRemoved(() => readFileSync(markerOf(checkout), 'utf8'));
 }

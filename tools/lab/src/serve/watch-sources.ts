@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { announceBuild } from './build-output.js';
+import { announceBuild, forgetBuild } from './build-output.js';
 import { filesIn, projectFolders, servedApps, unlessRemoved } from './project-files.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
 
 /**
- * Builds the services whenever their sources change, until the task is stopped.
+ * Builds the services at its start and whenever their sources change, until the task is stopped.
  *
  * It compares file metadata instead of subscribing to file events. `tsc --watch` misses files that are replaced by a
  * rename, and @parcel/watcher misses the files in a folder that was moved into place on Linux.
@@ -25,8 +25,9 @@ export async function watchSources({ checkout, log, signal }: ServeContext): Pro
     if (await compile(checkout)) {
       announceBuild(checkout);
       log('The build is up to date. Watching for file changes.');
-    } else if (!signal.aborted) log('The build failed, so no service was restarted. Watching for file changes.');
+    } else if (!signal.aborted) log('The build failed, so no service was started. Watching for file changes.');
   }
+  forgetBuild(checkout);
 }
 
 /** For each project, a text that changes when one of its source files is written, replaced, added or removed. */
