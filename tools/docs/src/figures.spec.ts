@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { read } from './repository-files.js';
 
-const performance = 'docs/internals/performance.md';
+const performance = 'docs/internals/store-performance.md';
 
 /** Returns the numbers that the pattern captures in a file. */
 function figuresIn(path: string, pattern: RegExp): number[] {

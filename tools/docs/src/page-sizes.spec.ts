@@ -9,7 +9,6 @@ const advice = 'Move a section to another page or a doc comment. Do not shorten 
 const referenceWords: Readonly<Record<string, number>> = {
   'ARCHITECTURE.md': 2_116,
   'docs/internals/decisions.md': 5_125,
-  'docs/internals/performance.md': 2_018,
   'docs/internals/protocols.md': 4_514,
   'docs/store/runbook.md': 1_919,
 };
