@@ -7,6 +7,7 @@ export default [
     ['server', 'tour'], // the standalone player and the guided tour
     ['lab-page', 'message-trace', 'lessons', 'traffic'], // service observers, lesson searches and simulated shoppers
     ['live', 'player'], // this layer and those below it run in browsers
-    ['control', 'picture', 'recording'],
+    ['control', 'picture'],
+    ['recording'],
   ]),
 ];

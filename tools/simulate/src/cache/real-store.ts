@@ -339,7 +339,11 @@ export class RealStore {
     });
     const { capacity, floorsMax, negativeCapacity, privateCapacity } = limits;
     const frontend: Frontend = new Frontend(name, clock, toOwner, {
-      ...{ capacity, floorsMax, privateCapacity, eviction, negative: { capacity: negativeCapacity } },
+      capacity,
+      floorsMax,
+      privateCapacity,
+      eviction,
+      negative: { capacity: negativeCapacity },
       fillTimeoutMs: 1_000,
       heartbeatMs: 250,
       leaseMarginMs: fastClock === undefined ? 0 : clockDrift * longestLeaseMs,

@@ -6,7 +6,8 @@ import { shrinkList } from '../campaign/shrink-list.js';
 import { Prng } from '../world/prng.js';
 import { RealStore, type Setup } from './real-store.js';
 import { type Step, take, describeStep } from './step.js';
-import { type Theme, themes } from './themes.js';
+import type { Theme } from './theme.js';
+import { themes } from './themes.js';
 
 const stepsMin = 10;
 const stepsMax = 60;

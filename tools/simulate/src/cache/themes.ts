@@ -1,112 +1,35 @@
-import type { Prng } from '../world/prng.js';
-import { type Reader, readers } from './frontend.js';
-import { messageKinds, type Hindrance, type Traffic } from './pooled-network.js';
-import { names, plush } from './products.js';
-import type { Setup } from './real-store.js';
+import { sessionThemes } from './session-themes.js';
 import type { Step } from './step.js';
-
-const frontends = ['f1', 'f2'] as const;
-
-type StepGenerator = (random: Prng) => Step;
-
-/** A template for random simulation runs: the steps that start a run, and the weights for picking later steps. */
-export interface Theme {
-  readonly name: string;
-  /** Overrides parts of the random setup. */
-  readonly setup?: Setup;
-  readonly stepsMax?: number;
-  readonly opening: (random: Prng) => readonly Step[];
-  readonly weights: readonly (readonly [weight: number, generate: StepGenerator])[];
-}
-
-const get: StepGenerator = (random) => ({
-  kind: 'get',
-  frontend: random.pick(frontends),
-  name: random.pick(names),
-  asBuyer: random.chance(0.5),
-  reader: random.chance(0.5) ? 'route' : random.pick(readers),
-});
-const salesOfSeveral = [{ names }, { names, by: 'collection' }, { names: plush, by: 'group' }] as const;
-const sell: StepGenerator = (random) => ({
-  kind: 'sell',
-  ...(random.chance(0.3) ? random.pick(salesOfSeveral) : { names: [random.pick(names)] }),
-  mode: random.pick(['strict', 'strict', 'background']),
-  present: random.chance(0.75),
-});
-const message = (kind: 'deliver' | 'duplicate' | 'drop', of?: Traffic): StepGenerator => {
-  return (random) => ({ kind, which: random.integer(0, 1_000), ...(of && { of }) });
-};
-const calm: StepGenerator = () => ({ kind: 'calm' });
-const advance: StepGenerator = (random) => ({ kind: 'advance', ms: random.pick([20, 100, 250, 500, 1_100]) });
-const pass: StepGenerator = (random) => ({ kind: 'pass', ms: random.pick([100, 250, 500, 1_000]) });
-const cut: StepGenerator = (random) => ({
-  kind: 'cut',
-  frontend: random.pick(frontends),
-  direction: random.pick(['to', 'from', 'both']),
-});
-const hinder: StepGenerator = (random) => ({
-  kind: 'hinder',
-  frontend: random.pick(frontends),
-  traffic: { what: random.pick(messageKinds), leg: random.pick(['request', 'answer']) },
-  how: random.pick(['lost', 'held']),
-});
-const pause: StepGenerator = (random) => ({ kind: 'pause', frontend: random.pick(frontends) });
-const heal: StepGenerator = () => ({ kind: 'heal' });
-const restartOwner: StepGenerator = (random) => ({ kind: 'restart owner', leaseMs: random.pick([1_000, 2_000]) });
-const restartFrontend: StepGenerator = (random) => ({
-  kind: 'restart frontend',
-  frontend: random.pick(frontends),
-  crashes: random.chance(0.5),
-});
-
-/** The frontend and the product that most steps use. */
-const mainFrontend = frontends[0];
-const it = names[0];
-const getHere: StepGenerator = (random) => ({
-  kind: 'get',
-  frontend: mainFrontend,
-  name: it,
-  asBuyer: random.chance(0.2),
-});
-const getAsBuyer: StepGenerator = () => ({ kind: 'get', frontend: mainFrontend, name: it, asBuyer: true });
-const sellInBackground: Step = { kind: 'sell', names: [it], mode: 'background', present: true };
-const sellIt: StepGenerator = (random) => ({ kind: 'sell', names: [it], mode: 'strict', present: random.chance(0.8) });
-const hinderHere = (what: Traffic['what'], leg: Traffic['leg'], how: Hindrance): Step => {
-  return { kind: 'hinder', frontend: mainFrontend, traffic: { what, leg }, how };
-};
-const readRequest: Traffic = { what: 'read', leg: 'request' };
-const readResponse: Traffic = { what: 'read', leg: 'answer' };
-const heartbeatResponse: Traffic = { what: 'heartbeat', leg: 'answer' };
-const registration: Traffic = { what: 'registration', leg: 'request' };
-
-const getIt = { kind: 'get', frontend: mainFrontend, name: it, asBuyer: false } as const;
-const getThrough = (...among: readonly Reader[]): StepGenerator => {
-  return (random) => ({ ...getIt, reader: random.pick(among) });
-};
-const sellGroup: Step = { kind: 'sell', names: plush, by: 'group', mode: 'strict', present: true };
-const cutHere: Step = { kind: 'cut', frontend: mainFrontend, direction: 'both' };
-const restartSameOwner: Step = { kind: 'restart owner', leaseMs: 2_000 };
-
-/** Steps that put the product into the cache. */
-const held: readonly Step[] = [getIt, { kind: 'calm' }];
-
-/** Restarts the origin service with a longer lease duration, after the leases of its previous run have expired. */
-const longerLeaseThanBefore: readonly Step[] = [
-  { kind: 'restart owner', leaseMs: 1_000 },
-  { kind: 'pass', ms: 2_500 },
-  { kind: 'restart owner', leaseMs: 2_000 },
-  { kind: 'pass', ms: 1_000 },
-];
-
-/** Restarts the owner, and ends when the frontend has a new session but no lease. One older response is still held. */
-const registeredAgain: readonly Step[] = [
-  hinderHere('heartbeat', 'answer', 'held'),
-  { kind: 'pass', ms: 250 },
-  restartSameOwner,
-  { kind: 'pass', ms: 550 },
-  { kind: 'deliver', which: -1, of: heartbeatResponse },
-  { kind: 'calm' },
-];
+import {
+  advance,
+  calm,
+  cut,
+  cutHere,
+  get,
+  getAsBuyer,
+  getHere,
+  getIt,
+  getThrough,
+  heal,
+  heartbeatResponse,
+  held,
+  hinder,
+  hinderHere,
+  longerLeaseThanBefore,
+  mainFrontend,
+  message,
+  pass,
+  pause,
+  readRequest,
+  readResponse,
+  restartFrontend,
+  restartOwner,
+  sell,
+  sellGroup,
+  sellInBackground,
+  sellIt,
+  type Theme,
+} from './theme.js';
 
 export const themes: readonly Theme[] = [
   {
@@ -432,83 +355,5 @@ export const themes: readonly Theme[] = [
       [1, message('deliver', { what: 'DELETE', leg: 'request' })],
     ],
   },
-  {
-    name: 'a value from before the first lease arrives late',
-    opening: (random) => [
-      hinderHere('registration', 'request', 'held'),
-      hinderHere('read', 'answer', 'held'),
-      { kind: 'restart frontend', frontend: mainFrontend, crashes: false },
-      getThrough('route', 'cache-manager', 'cache-manager')(random),
-      { kind: 'calm' },
-      sellIt(random),
-      message('deliver', random.pick([readResponse, registration]))(random),
-    ],
-    weights: [
-      [4, getThrough('route', 'cache-manager')],
-      [4, calm],
-      [3, message('deliver', registration)],
-      [2, message('deliver', readResponse)],
-    ],
-  },
-  {
-    name: 'a partition lasts for several leases',
-    opening: (random) => [
-      { kind: 'cut', frontend: mainFrontend, direction: random.pick(['to', 'to', 'from', 'both']) },
-      ...(random.chance(0.6) ? [{ kind: 'restart frontend', frontend: mainFrontend, crashes: true } as const] : []),
-    ],
-    weights: [
-      [2, getHere],
-      [4, sellIt],
-      [4, pass],
-    ],
-  },
-  {
-    name: 'a duplicate of a registration arrives after its session has ended',
-    opening: (random) => [
-      // With one subscriber, each run of the owner gives out the same grant.
-      { kind: 'hinder', frontend: frontends[1], traffic: registration, how: 'lost' },
-      hinderHere('registration', 'request', 'held'),
-      restartSameOwner,
-      { kind: 'pass', ms: 300 },
-      { kind: 'duplicate', which: 0, of: registration },
-      { kind: 'calm' },
-      ...held,
-      ...random.pick<readonly Step[]>([
-        [cutHere, sellIt(random), { kind: 'pass', ms: 2_400 }],
-        [restartSameOwner, sellIt(random), { kind: 'advance', ms: 2_400 }],
-      ]),
-      { kind: 'heal' },
-    ],
-    weights: [
-      [6, getHere],
-      [1, sellIt],
-      [4, pass],
-    ],
-  },
-  {
-    name: 'the response to a heartbeat arrives in the next session',
-    setup: { appliesLateResponses: true },
-    opening: (random) => [...held, ...registeredAgain, message('deliver', heartbeatResponse)(random)],
-    weights: [
-      [4, getHere],
-      [2, sellIt],
-      [4, message('deliver', heartbeatResponse)],
-      [2, calm],
-      [1, pass],
-    ],
-  },
-  {
-    name: 'a DELETE arrives after the owner has restarted',
-    opening: () => [
-      hinderHere('DELETE', 'request', 'held'),
-      sellInBackground,
-      ...registeredAgain,
-      { kind: 'deliver', which: 0, of: { what: 'DELETE', leg: 'request' } },
-    ],
-    weights: [
-      [6, getHere],
-      [2, calm],
-      [1, pass],
-    ],
-  },
+  ...sessionThemes,
 ];
