@@ -1,6 +1,7 @@
 import type { DynamicModule, InjectionToken, LoggerService, OptionalFactoryDependency } from '@nestjs/common';
 import type { GroupSettings } from '../group/options/group-settings.js';
 import type { JobSettings } from '../jobs/nest/job-settings.js';
+import { InvalidOptionsError } from '../primitives/errors/leader-errors.js';
 import type { MetricsRegistry } from './monitoring/metrics-registry.js';
 
 /**
@@ -131,6 +132,8 @@ export const soleGroupName = 'main';
 
 /** Converts single-group options to the form with a `groups` list. Options in that form stay as they are. */
 export function withGroups(options: LeaderModuleOptions | SoleGroupOptions, name = soleGroupName): LeaderModuleOptions {
+  // The compiler accepts any extra property in a factory's result, and ignoring this one could stop all jobs.
+  if ('takeOffice' in options) throw new InvalidOptionsError('LeaderModule', ['rename takeOffice to serveFrom']);
   if (options.groups !== undefined) return options;
   const { metrics, logger, onFatal, serveFrom, listen, jobs, groups: _, ...group } = options;
   return {

@@ -631,6 +631,13 @@ describe('LeaderTestingModule', () => {
     );
   });
 
+  it.each([{}, { groups: [{ name: 'main' }] }])('rejects the removed option takeOffice next to %j', async (others) => {
+    const useFactory = () => ({ ...others, metrics: false as const, takeOffice: 'bootstrap' });
+    const builder = Test.createTestingModule({ imports: [LeaderModule.forRootAsync({ useFactory })] });
+
+    await expect(builder.compile()).rejects.toThrow('rename takeOffice to serveFrom');
+  });
+
   it('reports the missing provider when there is no state machine', async () => {
     const module = await Test.createTestingModule({
       imports: [LeaderTestingModule.forGroups({ groups: ['counter'] })],
