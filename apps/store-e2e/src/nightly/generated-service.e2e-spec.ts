@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import type { ProductList, ProductView } from '@toystore/contracts';
@@ -31,7 +32,7 @@ function start(command: string, env: Readonly<Record<string, string>> = {}): Com
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
   const status = once(child, 'close').then(([code]: unknown[]) => code);
   running.set(child, status);
-  return { output: () => output, status };
+  return { output: () => stripVTControlCharacters(output), status };
 }
 
 async function run(...args: Parameters<typeof start>): Promise<{ status: unknown; output: string }> {
