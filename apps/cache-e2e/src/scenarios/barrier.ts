@@ -27,7 +27,7 @@ export const barrierScenarios: readonly Scenario[] = [
         await expectFreshAfter(instance, 'price', () => bed.read(`update toys set price = ${-value}`), -value);
       }
     },
-    bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
+    bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.terms.maxStalenessMs)', 'true']],
   },
   {
     title: 'a write precedes a hit on a path that the cache does not recognize on arrival',
@@ -37,7 +37,7 @@ export const barrierScenarios: readonly Scenario[] = [
       for (const value of prices)
         await expectFreshAfter(instance, 'pric%65', () => bed.read(`update toys set price = ${value}`), value);
     },
-    bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
+    bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.terms.maxStalenessMs)', 'true']],
   },
   {
     title: 'get is called, which cannot wait for a poll',
@@ -181,7 +181,7 @@ export const barrierScenarios: readonly Scenario[] = [
     },
     bugs: [
       ['modes/database-reads.js', 'isUnconfirmed: !isConfirmed', 'isUnconfirmed: false'],
-      ['serving/read-through.js', '(how.keep?.staleIfErrorMs ?? 0) > 0', 'true'],
+      ['serving/read-through.js', '(terms.keep?.staleIfErrorMs ?? 0) > 0', 'true'],
     ],
   },
   {

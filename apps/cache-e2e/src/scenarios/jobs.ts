@@ -50,7 +50,7 @@ export const jobScenarios: readonly Scenario[] = [
       await bed.sql(setPrice);
       deepStrictEqual(await job(), 11);
     },
-    bugs: [[reads, 'given.how.tables?.length !== 0', 'true']],
+    bugs: [[reads, 'given.terms.tables?.length !== 0', 'true']],
   },
   {
     title: 'a job runs in the async context of a request that has ended, or of its load',
@@ -118,7 +118,7 @@ export const jobScenarios: readonly Scenario[] = [
       deepStrictEqual([await cache.wrap('toys/1', () => row), bed.logged(/not cached for now/)], [11, []]);
     },
     bugs: [
-      [reads, 'request.how.isOutsideRequest === true', 'false'],
+      [reads, 'request.terms.isOutsideRequest === true', 'false'],
       ['postgres/followed-postgres.js', 'isOutside || ', ''],
     ],
   },
