@@ -1,7 +1,7 @@
 # This image can run every process of the store. Build it with: docker build -t toystore .
 # Both images must use the same Debian release, because Node.js is copied from one to the other. BASE_IMAGE must provide
 # `flock`, which a new container uses to detect that the previous container has released the volume.
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 ARG BASE_IMAGE=debian:bookworm-slim
 
 FROM ${NODE_IMAGE} AS dependencies

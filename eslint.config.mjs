@@ -62,6 +62,10 @@ const bannedSyntax = [
   { selector: 'ExportDefaultDeclaration', message: 'Use a named export.' },
   { selector: 'TSAsExpression > TSAnyKeyword', message: 'Use a specific type.' },
   { selector: 'SpreadElement > ObjectExpression', message: 'Write the properties without a spread.' },
+  {
+    selector: 'ExpressionStatement > CallExpression[callee.object.name="fc"]',
+    message: 'Await the property, or its test cannot fail.',
+  },
 ];
 
 export default tseslint.config(

@@ -16,7 +16,6 @@ module.exports = {
   moduleFileExtensions: ['ts', 'js', 'mjs', 'json'],
   extensionsToTreatAsEsm: ['.ts'],
   testEnvironmentOptions: { customExportConditions: ['@quorumkit/source', 'node', 'node-addons'] },
-  resolver: join(__dirname, 'tools/workspace/jest/resolver.js'),
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
   // A debugger finds only a source map that is inside the code.
   transform: { '^.+\\.ts$': ['@swc/jest', { ...swc, sourceMaps: 'inline' }] },

@@ -49,7 +49,7 @@ jobs:
     timeout-minutes: 120
     # The scripts install Debian packages, and the tests create network namespaces and containers.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6
@@ -61,41 +61,20 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # The image has npm 10, and the parts are tested with npm 11.
-      - run: npm install --global npm@11
       - run: npm ci
       - run: '"$CHECKS" "$PART"'
         env:
           PART: ${{ matrix.part }}
 
-  newer-node:
-    name: npm test (Node.js ${{ matrix.node }})
-    if: github.event_name != 'workflow_dispatch'
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [22, 24, 26]
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm ci
-      - run: npm test
-
   # The project does not claim to work on these systems, so a failure is only a report.
   other-systems:
-    name: npm test (${{ matrix.os }}, Node.js ${{ matrix.node }})
+    name: npm test (${{ matrix.os }})
     if: github.event_name == 'schedule'
     continue-on-error: true
     strategy:
       fail-fast: false
       matrix:
         os: [windows-latest, macos-latest]
-        node: [20, 24, 26]
     runs-on: ${{ matrix.os }}
     # A job that exceeds its own limit is cancelled instead of failed, so each long step has a limit.
     timeout-minutes: 90
@@ -103,7 +82,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
         timeout-minutes: 10

@@ -10,6 +10,6 @@ export default [
     ['rows'],
     ['table'],
     ['cells', 'encoding'],
-    ['group-by', 'toys-problem'],
+    ['toys-problem'],
   ]),
 ];

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { Controller, Get, UseInterceptors } from '@nestjs/common';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { createCache } from 'cache-manager';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { acrossTwo, inOneProcess, request, stopInstances } from '../test/caches-in-memory.js';
 import { routeApplication } from '../test/route-application.js';
@@ -80,7 +80,7 @@ describe('a key that imitates an internal entry', () => {
       .map(([key, inside, end]) => `${key.replace('\n', `\n${inside}`)}${end}` as CacheKey);
 
     await fc.assert(
-      fc.asyncProperty(altered, async (key) => {
+      fc.property(altered, async (key) => {
         shop.cache.clear();
         await shop.readAll();
         expect(JSON.stringify([await request(async () => use(key, shop))])).not.toContain('secret');
@@ -115,10 +115,10 @@ describe('a key that imitates an internal entry', () => {
     expect([...found, cache.get('~keyv/user:7')]).toEqual([secret, undefined, undefined, planted]);
   });
 
-  it('is listed as it was given', () => {
+  it('is listed as it was given', async () => {
     const key = fc.tuple(fc.constantFrom('a/b', '~keyv/b'), suffix).map((parts) => parts.join('') as CacheKey);
 
-    fc.assert(
+    await fc.assert(
       fc.property(key, (given) => {
         expect(listedKeyOf(storedKeyOf(given))).toBe(given);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { configurationOf, decodeConfiguration, encodeConfiguration, type MemberKind } from './configuration.js';
 import type { ReplicaId } from './ids.js';
 import { textOf } from './testing/text-bytes.js';
@@ -13,8 +13,8 @@ const member = fc.record({
 });
 
 describe('an encoded membership configuration', () => {
-  it('decodes to the same members, ordered by id, and is always printable ASCII', () => {
-    fc.assert(
+  it('decodes to the same members, ordered by id, and is always printable ASCII', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(member, { selector: ({ id }) => id, maxLength: 4 }), (members) => {
         const bytes = encodeConfiguration(configurationOf(members));
 

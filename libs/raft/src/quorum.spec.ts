@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { majorityOf, quorumValue } from './quorum.js';
 
 describe('majorityOf', () => {
@@ -15,8 +15,8 @@ describe('majorityOf', () => {
 });
 
 describe('quorumValue', () => {
-  it('is the largest value that a majority reaches, as a brute-force search confirms', () => {
-    fc.assert(
+  it('is the largest value that a majority reaches, as a brute-force search confirms', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: -5, max: 5 }), { minLength: 1, maxLength: 9 }), (values) => {
         const reached = values.filter(
           (value) => values.filter((other) => other >= value).length >= majorityOf(values.length),

@@ -1,7 +1,5 @@
-const { createRequire } = require('node:module');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
-const { disableUsedStorages } = require('./async-storages.js');
 const { skipUnsupported } = require('./platforms.js');
 
 // In a `vm` context every read of a global calls an interceptor in C++, which V8 cannot optimize: `Math.imul` in a loop is
@@ -17,13 +15,6 @@ module.exports = class extends TestEnvironment {
   async setup() {
     await super.setup();
     bindBuiltIns.runInContext(this.getVmContext());
-    // Jest replaces `createRequire` with its own, which cannot load ES modules.
-    this.global[Symbol.for('createRequire of Node.js')] = createRequire;
-  }
-
-  async teardown() {
-    disableUsedStorages();
-    await super.teardown();
   }
 
   handleTestEvent(event, state) {

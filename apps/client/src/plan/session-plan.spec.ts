@@ -14,8 +14,8 @@ describe('planSession (generates the product visits and orders of a simulated sh
     expect(planSession(new Prng(7), options)).not.toEqual(planSession(new Prng(8), options));
   });
 
-  it('plans exactly round(requests × prob) orders, each for 1 to 5 items of a listed product', () => {
-    fc.assert(
+  it('plans exactly round(requests × prob) orders, each for 1 to 5 items of a listed product', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.nat(200), fc.double({ min: 0, max: 1, noNaN: true }), (seed, requests, prob) => {
         const plan = planSession(new Prng(seed), { requests, prob, products });
         const orders = plan.filter(({ order }) => order !== undefined);

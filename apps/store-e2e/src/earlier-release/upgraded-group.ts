@@ -25,7 +25,6 @@ export class Member {
   private output = '';
   /** The lines of the member's output that contain the group's secret. */
   readonly leaks: string[] = [];
-  /** Replaces `fetch`, which in Node.js 20 occasionally sends a request without its body during a failover. */
   readonly transport: UndiciTransport;
 
   constructor(

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** The folder of a Windows build of Node.js 22, with node.exe and npm.cmd. */
+/** The folder of a Windows build of Node.js, with node.exe and npm.cmd. */
 const windowsNode = process.env['WINDOWS_NODE'] ?? '';
 
 export const hasWine: boolean =

@@ -1,5 +1,5 @@
 import { describe, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { CacheModelCheck, keys, type Step } from '../../test/cache-model/cache-model-check.js';
 
@@ -36,9 +36,9 @@ function satisfiesGuarantees() {
 }
 
 describe(`the cache's core state machine compared with a naive reference model, seed ${seed}`, () => {
-  it('never serves a version older than a write acknowledged before the read, keeps LRU order, and stays bounded', () => {
+  it('never serves a version older than a write acknowledged before the read, keeps LRU order, and stays bounded', async () => {
     try {
-      fc.assert(satisfiesGuarantees(), { numRuns: 400, seed });
+      await fc.assert(satisfiesGuarantees(), { numRuns: 400, seed });
     } catch (error) {
       throw new Error(
         `Replay: CACHE_PROPERTY_SEED=${seed} npx jest libs/cache/src/core/cache-properties.spec.ts\n${String(error)}`,

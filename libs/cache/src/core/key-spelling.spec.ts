@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { targetOf } from './key-spelling.js';
 
@@ -26,10 +26,10 @@ it('keeps different IDs, and the whole collection, apart', () => {
   expect(new Set(names.map((name) => targetOf(`toys/${name}`))).size).toBe(names.length);
 });
 
-it('gives a name and its percent-encoded spelling one target, which is not a variant', () => {
+it('gives a name and its percent-encoded spelling one target, which is not a variant', async () => {
   const names = fc.string({ unit: fc.constantFrom(...'%%0027aA5ü /', '%0A', '%C3') });
 
-  fc.assert(
+  await fc.assert(
     fc.property(names, (name) => {
       expect(targetOf(`toys/${encodeURIComponent(name)}`)).toBe(targetOf(`toys/${name}`));
       expect(targetOf(`toys/${name}`)).not.toContain('\n');
@@ -38,8 +38,8 @@ it('gives a name and its percent-encoded spelling one target, which is not a var
   );
 });
 
-it('maps a target to itself', () => {
+it('maps a target to itself', async () => {
   const names = fc.array(fc.constantFrom(...'007exXİ+-./: {}%a', uuid)).map((parts) => parts.join(''));
 
-  fc.assert(fc.property(names, (name) => targetOf(targetOf(`toys/${name}`)) === targetOf(`toys/${name}`)));
+  await fc.assert(fc.property(names, (name) => targetOf(targetOf(`toys/${name}`)) === targetOf(`toys/${name}`)));
 });

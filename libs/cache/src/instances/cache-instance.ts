@@ -152,7 +152,6 @@ export class CacheInstance implements OtherInstances {
 
   stop(): void {
     this.isRunning = false;
-    this.changes.disableContext();
     this.authority?.close();
     this.leader.hangUp('the application has shut down');
   }
@@ -184,7 +183,6 @@ export class CacheInstance implements OtherInstances {
       } else void this.reports.sendPending();
       this.logOutage();
       this.logSlowness();
-      if (this.changes.open.length === 0) this.changes.disableContext();
       const pauseMs = this.isSteady(outcome) ? Math.max(1, sentAt + heartbeatMs - scheduler.now()) : retryPauseMs;
       if (outcome.kind !== 'granted' && this.isRunning) await this.leader.pause(pauseMs);
     }

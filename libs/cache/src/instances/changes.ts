@@ -76,14 +76,6 @@ export class Changes {
     if (failure !== undefined) this.requireConfirmed(failure, this.reports.pendingKeys, undefined);
   }
 
-  /**
-   * Disables the `AsyncLocalStorage` until the next write. Before Node.js 24, an enabled storage slows down every
-   * promise in the process.
-   */
-  disableContext(): void {
-    this.context.disable();
-  }
-
   private begin(keys: readonly CacheKey[]): Change {
     if (this.openKeys + keys.length > openKeysMax)
       throw this.rejection(

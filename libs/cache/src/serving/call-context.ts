@@ -1,7 +1,4 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-// The global `setTimeout` is not used, because this module's timer is shared by the whole process and must outlive the
-// fake timers of a test.
-import { setTimeout } from 'node:timers';
 
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import { baseTargetOf } from '../core/key-spelling.js';
@@ -82,27 +79,12 @@ interface Frame {
   isOver: boolean;
 }
 
-/**
- * The idle time after which the AsyncLocalStorage is disabled. Before Node.js 24, an enabled AsyncLocalStorage slows
- * down every promise in the process.
- */
-const disableAfterMs = 200;
-
 const frames = new AsyncLocalStorage<Frame>();
-let openFrames = 0;
-let disabling: NodeJS.Timeout | undefined;
 
 /** Runs `work` with `scope` as the innermost scope of the async context, until `work` calls `end`. */
 export function enter<T>(scope: object, work: (end: () => void) => T): T {
   const frame: Frame = { scope, outer: find(() => true), isOver: false };
-  openFrames += 1;
-  return frames.run(frame, work, () => {
-    if (frame.isOver) return;
-    frame.isOver = true;
-    openFrames -= 1;
-    disabling ??= setTimeout(() => openFrames === 0 && frames.disable(), disableAfterMs).unref();
-    disabling.refresh();
-  });
+  return frames.run(frame, work, () => void (frame.isOver = true));
 }
 
 export function runLoad<T>(scope: LoadScope, load: () => Promise<T>): Promise<T> {
@@ -115,7 +97,7 @@ export function runWrite<T>(scope: WriteScope, write: () => T | Promise<T>): Pro
 
 /** Returns the innermost running cache operation (a load, a write, ...) in this async context that passes `test`. */
 export function currentScope<S extends object>(test: (scope: object) => scope is S): S | undefined {
-  return openFrames === 0 ? undefined : (find(test)?.scope as S | undefined);
+  return find(test)?.scope as S | undefined;
 }
 
 export function currentLoad(): LoadScope | undefined {

@@ -6,13 +6,13 @@ import { addToSoldDigest, emptySoldDigest, type Sale } from './sold-digest.js';
 const digestOf = (sales: readonly Sale[]): string => sales.reduce(addToSoldDigest, emptySoldDigest);
 
 describe('addToSoldDigest (checksum of all sales)', () => {
-  it('returns the same digest whatever the order of the sales', () => {
+  it('returns the same digest whatever the order of the sales', async () => {
     const sale = fc.record({ intent: fc.nat(), name: fc.string(), quantity: fc.integer({ min: 1, max: 9 }) });
     const scenario = fc
       .array(sale)
       .chain((sales) => fc.tuple(fc.constant(sales), fc.shuffledSubarray(sales, { minLength: sales.length })));
 
-    fc.assert(fc.property(scenario, ([sales, shuffled]) => expect(digestOf(shuffled)).toBe(digestOf(sales))));
+    await fc.assert(fc.property(scenario, ([sales, shuffled]) => expect(digestOf(shuffled)).toBe(digestOf(sales))));
   });
 
   it.each<[string, Sale]>([

@@ -24,8 +24,8 @@ describe('price conversion', () => {
     },
   );
 
-  it('converts any number of cents to a decimal number and back without loss', () => {
-    fc.assert(
+  it('converts any number of cents to a decimal number and back without loss', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: priceCentsMax }), (cents) => {
         const shown = JSON.stringify(toDecimal(cents));
 

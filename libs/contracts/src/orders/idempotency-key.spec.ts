@@ -74,9 +74,9 @@ describe('otherSpellingOf (converts an idempotency key between its quoted and un
     expect(otherSpellingOf(key)).toBeUndefined();
   });
 
-  it('never maps two different keys to the same key', () => {
+  it('never maps two different keys to the same key', async () => {
     const character = fc.constantFrom('"', '\\', 'a', ' ');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: character, minLength: 1, maxLength: 8 }), (key) => {
         fc.pre(parseIdempotencyKey(key) !== undefined);
         const other = otherSpellingOf(key);

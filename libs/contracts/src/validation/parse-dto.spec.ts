@@ -195,12 +195,12 @@ describe('parseDto', () => {
     expect(parseDto(Plain, { word: 'x', other: 1 }).ok).toBe(false);
   });
 
-  it('accepts on its fast path exactly the inputs that class-validator accepts', () => {
+  it('accepts on its fast path exactly the inputs that class-validator accepts', async () => {
     const scenario = fc
       .constantFrom(...valid)
       .chain(([type, value]) => fc.record({ type: fc.constant(type), value: mutated(value), again: fc.boolean() }));
 
-    fc.assert(
+    await fc.assert(
       fc.property(scenario, ({ type, value }) => {
         const fast = buildMessage(type, value);
         const thorough = parseWithClassValidator(type, value);

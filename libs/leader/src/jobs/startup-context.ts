@@ -12,6 +12,6 @@ export class StartupContext {
     this.enter = AsyncLocalStorage.snapshot();
   }
 
-  /** Runs a function in a copy of the context, because before Node.js 24, `enterWith` would change the snapshot. */
+  /** Runs a function in a copy of the context, because under `--no-async-context-frame`, `enterWith` changes a snapshot. */
   readonly inCopy = <T>(work: () => T): T => this.enter(() => new AsyncResource('LeaderJob').runInAsyncScope(work));
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toLogIndex, toTerm } from '../ids.js';
 import { logOf } from '../testing/driven-replica.js';
 import { LogView } from './log-view.js';
@@ -56,7 +56,7 @@ describe('LogView', () => {
     expect(log.firstIndexFromTerm(toTerm(term))).toBe(index);
   });
 
-  it('matches a plain array of terms under random appends, truncations and compactions', () => {
+  it('matches a plain array of terms under random appends, truncations and compactions', async () => {
     const operation = fc.oneof(
       fc.record({
         kind: fc.constant('append' as const),
@@ -66,7 +66,7 @@ describe('LogView', () => {
       fc.record({ kind: fc.constant('truncate' as const), share: fc.double({ min: 0, max: 1, noNaN: true }) }),
       fc.record({ kind: fc.constant('compact' as const), share: fc.double({ min: 0, max: 1, noNaN: true }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), (operations) => {
         const log = new LogView(undefined, []);
         let model: number[] = [];

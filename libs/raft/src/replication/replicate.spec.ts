@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toReplicaId } from '../ids.js';
 import { progressOf } from '../raft.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
@@ -205,11 +205,11 @@ describe('the conflict hint in a rejected AppendEntries response', () => {
     expect(a.latest('appendRequest', 'b').prevLogIndex).toBe(nextIndex - 1);
   });
 
-  it('makes any two logs converge in at most one round trip per term in the two logs', () => {
+  it('makes any two logs converge in at most one round trip per term in the two logs', async () => {
     const terms = fc
       .array(fc.integer({ min: 1, max: 8 }), { maxLength: 40 })
       .map((list) => [...list].sort((left, right) => left - right));
-    fc.assert(
+    await fc.assert(
       fc.property(terms, terms, (leaderTerms, followerTerms) => {
         // Log Matching requires entries with the same index and term to be equal. After the common prefix, the
         // generated logs therefore use distinct terms: even ones on the leader, and odd ones on the follower.

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualClock } from './virtual-clock.js';
 
 describe('VirtualClock', () => {
-  it('runs events in time order, and events with equal times in the order in which they were scheduled', () => {
-    fc.assert(
+  it('runs events in time order, and events with equal times in the order in which they were scheduled', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 })), (times) => {
         const clock = new VirtualClock();
         const run: { at: number; order: number }[] = [];

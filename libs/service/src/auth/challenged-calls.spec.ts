@@ -115,7 +115,7 @@ describe('HMAC-signed calls between processes', () => {
       for (const call of sent) expect(rejectionBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
   });
 
-  it('are each accepted exactly once under any sequence of restarts and replays', () => {
+  it('are each accepted exactly once under any sequence of restarts and replays', async () => {
     const events = fc.array(
       fc.oneof(
         { weight: 5, arbitrary: fc.record({ kind: fc.constant('call' as const), from: fc.nat(1) }) },
@@ -125,7 +125,7 @@ describe('HMAC-signed calls between processes', () => {
       { maxLength: 60 },
     );
 
-    fc.assert(
+    await fc.assert(
       fc.property(events, (story) => {
         const machines = [new Machine('order-1'), new Machine('order-2'), new Machine('catalog')] as const;
         const catalog = machines[2];

@@ -4,12 +4,12 @@ import * as fc from 'fast-check';
 import { serialsTrackedMax, SerialWindow } from './serial-window.js';
 
 describe('SerialWindow (rejects replayed calls by their serial numbers)', () => {
-  it('accepts every serial number at most once, in any order of arrival', () => {
+  it('accepts every serial number at most once, in any order of arrival', async () => {
     const serials = fc.array(fc.oneof(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 1, max: 200_000 })), {
       maxLength: 200,
     });
 
-    fc.assert(
+    await fc.assert(
       fc.property(serials, (order) => {
         const window = new SerialWindow();
         const accepted = order.filter((serial) => window.accept(serial));

@@ -34,8 +34,8 @@ describe('scanJson', () => {
     expect(scanJson(text, 3)).toEqual(finding);
   });
 
-  it('finds no problem in random valid JSON within the depth limit', () => {
-    fc.assert(
+  it('finds no problem in random valid JSON within the depth limit', async () => {
+    await fc.assert(
       fc.property(fc.json({ maxDepth: 6 }), (text) => {
         // fast-check often generates `__proto__`, which the scan rejects on purpose.
         fc.pre(!/"(?:__proto__|constructor|prototype)"/.test(text));
@@ -45,13 +45,13 @@ describe('scanJson', () => {
     );
   });
 
-  it('finds a duplicate property at any depth', () => {
+  it('finds a duplicate property at any depth', async () => {
     const scenario = fc.record({
       value: fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue({ maxDepth: 2 }), { minKeys: 1 }),
       wraps: fc.nat(5),
     });
 
-    fc.assert(
+    await fc.assert(
       fc.property(scenario, ({ value, wraps }) => {
         const [first = ''] = Object.keys(value);
         fc.pre(!/"(?:__proto__|constructor|prototype)"/.test(JSON.stringify(value)));
@@ -63,8 +63,8 @@ describe('scanJson', () => {
     );
   });
 
-  it('does not throw or hang on input that is not JSON, even if it is megabytes long', () => {
-    fc.assert(
+  it('does not throw or hang on input that is not JSON, even if it is megabytes long', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('{', '}', '[', ']', '"', '\\', ':', ',', 'a', ' ') }),
         (text) => void scanJson(text, 8),

@@ -172,7 +172,7 @@ describe('the HTTP pipeline of a public application under random requests', () =
     const fastify = app.getHttpAdapter().getInstance() as unknown as FastifyInstance;
 
     await fc.assert(
-      fc.asyncProperty(body, async (payload) => {
+      fc.property(body, async (payload) => {
         const reply = await fastify.inject({
           method: 'POST',
           url: '/orders',
@@ -194,7 +194,7 @@ describe('the HTTP pipeline of a public application under random requests', () =
     );
 
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(segment, { maxLength: 4 }),
         fc.constantFrom('GET', 'DELETE', 'PUT'),
         async (segments, method) => {

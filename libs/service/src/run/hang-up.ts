@@ -18,7 +18,7 @@ export function onHangUp(listener: (hangUp: HangUp) => void): void {
   // A write fails with EIO when the terminal is closed, and with EPIPE when the reader has ended, as `tee` does with its
   // terminal. Neither may interrupt the shutdown, and there is nowhere to report them.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
-  // Close the descriptors of a terminal that is gone, or Node.js 20 crashes at exit when it tries to restore its mode.
+  // Close the descriptors of a terminal that is gone, or Node.js can crash at exit when it tries to restore its mode.
   process.on('exit', () => {
     for (const fd of terminals) if (!isatty(fd)) closeSync(fd);
   });

@@ -24,7 +24,7 @@ export class StreamResponse extends ServerResponse {
   private isFlushed = false;
 
   static {
-    // Override the getter, because since Node 24 the inherited one reads a private flag that this class cannot set.
+    // Override the getter, because the inherited one reads a private flag that this class cannot set.
     Object.defineProperty(this.prototype, 'writableFinished', {
       get(this: StreamResponse): boolean {
         return this.isFlushed;

@@ -38,7 +38,7 @@ export async function exchangeRaw(
         clearTimeout(timer);
         resolve({ responses: parseResponses(received, isHead), isEnded });
       };
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         received = Buffer.concat([received, chunk]);
         if (parseResponses(received, isHead).length >= count) finish(false);
       });

@@ -1,5 +1,4 @@
 import { identifierHeader, optionHeader, optionLikeHeader, variantNameHeader } from '../table/column-words.js';
-import { addToGroup, groupBy } from '../group-by.js';
 import { describingOptions, linesOf, stockOf } from '../rows/inferred-parents.js';
 import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
 import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
@@ -24,7 +23,7 @@ export function parentsWithOwnStock(
 ): readonly (ToyProblem & { readonly line: number })[] {
   const variantsOf = new Map<Row, Row[]>();
   for (const { row, ancestors } of all.filter(({ kind }) => kind !== 'parent' && kind !== 'inferred-parent'))
-    for (const parent of ancestors) addToGroup(variantsOf, parent, row);
+    for (const parent of ancestors) variantsOf.getOrInsert(parent, []).push(row);
   const withSoldVariants = new Set(sold.flatMap(({ ancestors }) => ancestors));
   return replaced.flatMap(({ row, kind }) => {
     const variants = variantsOf.get(row) ?? [];
@@ -67,7 +66,7 @@ function unusedReferences(columns: ToyColumns, selection: RowSelection): readonl
       key === '' || keys.some((index) => index.offset !== offset && index.rows.has(key));
     if (decided.has(offset) || !rows.every((row) => resolves(keyIn(row, offset)))) return [];
     const references = referencesIn(rows, offset, keys);
-    const families = [...groupBy(references.keys(), (row) => references.get(row) as Row)];
+    const families = [...Map.groupBy(references.keys(), (row) => references.get(row) as Row)];
     const suspects = families.filter(([parent, variants]) => {
       const stock = stockOf(parent, columns);
       const isParent = !isSold.has(parent) || !stock || stock === totalOf(variants, columns);
@@ -130,12 +129,12 @@ function totalsOfSimilarRows(columns: ToyColumns, selection: RowSelection): read
   const keys = [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)];
   for (const offset of keys) {
     const keyOf = (each: ProductRow): string => inheritedCell(each, offset).slice(0, prefixLengthMax).toLowerCase();
-    const byKey = groupBy(candidates, keyOf);
+    const byKey = Map.groupBy(candidates, keyOf);
     const similar = new Map<string, ProductRow[]>();
     for (const each of sold) {
       const key = keyOf(each);
       for (const { index } of key.matchAll(/(?<=[\p{L}\p{N}])(?![\p{L}\p{N}])/gu))
-        if (byKey.has(key.slice(0, index))) addToGroup(similar, key.slice(0, index), each);
+        if (byKey.has(key.slice(0, index))) similar.getOrInsert(key.slice(0, index), []).push(each);
     }
     for (const [key, family] of similar) {
       if (family.length < 2) continue;

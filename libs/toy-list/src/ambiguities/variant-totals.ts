@@ -1,6 +1,5 @@
 import { folded } from '../cells/folded.js';
 import { coversValues, isSingleValue } from '../cells/option-value.js';
-import { groupBy } from '../group-by.js';
 import { linesOf, stockOf } from '../rows/inferred-parents.js';
 import { oncePerCell } from '../rows/once-per-cell.js';
 import type { RowSelection } from '../rows/rows-for-sale.js';
@@ -91,13 +90,13 @@ function variantsIn({ all, sold, parents }: RowSelection, columns: ToyColumns, o
  * those that differ in only one option.
  */
 function* familiesOf(variants: readonly Variant[], identifiers: readonly number[]): Iterable<readonly Variant[]> {
-  for (const [title, rows] of groupBy(variants, ({ title }) => title)) {
+  for (const [title, rows] of Map.groupBy(variants, ({ title }) => title)) {
     if (title === '' || rows.length < 2) continue;
     yield rows;
     yield rows.filter(({ isSold }) => isSold);
-    for (const offset of identifiers) yield* groupBy(rows, (each) => inheritedCell(each, offset)).values();
+    for (const offset of identifiers) yield* Map.groupBy(rows, (each) => inheritedCell(each, offset)).values();
     for (const index of rows[0]?.values.keys() ?? [])
-      yield* groupBy(rows, ({ values }) => values.toSpliced(index, 1).join('\n')).values();
+      yield* Map.groupBy(rows, ({ values }) => values.toSpliced(index, 1).join('\n')).values();
   }
 }
 

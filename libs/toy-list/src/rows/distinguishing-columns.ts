@@ -1,5 +1,4 @@
 import type { RowRemark } from '@toystore/contracts';
-import { groupBy } from '../group-by.js';
 import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
 import type { ProductRow } from '../table/product-rows.js';
 import type { ToyColumns } from '../table/toy-columns.js';
@@ -30,7 +29,7 @@ export function distinguishingChoices(
 ): readonly Choice[] {
   const { header, roles, dismissed, assigned } = columns;
   const skippedNames = new Set(skipped.map(({ name }) => name));
-  const clashes = [...groupBy(rows.entries(), ([index]) => names[index])]
+  const clashes = [...Map.groupBy(rows.entries(), ([index]) => names[index])]
     .filter(([name, group]) => name === '' || group.length > 1)
     .map(([name, group]): Clash => ({
       name,

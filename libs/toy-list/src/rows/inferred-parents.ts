@@ -1,6 +1,5 @@
 import { identifierHeader } from '../table/column-words.js';
 import { folded } from '../cells/folded.js';
-import { groupBy } from '../group-by.js';
 import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
 import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
 import { cellOf, cellsOf, type ToyColumns } from '../table/toy-columns.js';
@@ -29,7 +28,7 @@ export function withInferredParents(all: readonly ProductRow[], columns: ToyColu
   const sets = new Set(all.filter(({ kind }) => kind === 'set').map(({ row }) => row));
   const parentOf = new Map([...references].filter((link) => isReference(link) && !sets.has(link[1])));
 
-  const products = groupBy(
+  const products = Map.groupBy(
     all.filter(({ row, kind }) => kind === 'product' && !parentOf.has(row)),
     (each) =>
       foldedOnce(inheritedCell(each, columns.roles.get('product')?.[0] ?? -1) || inheritedCell(each, name), columns),
@@ -86,7 +85,7 @@ function linksByOptions(product: readonly ProductRow[], columns: ToyColumns): re
     ancestors.some((head) => nameOf(head) !== '') &&
     !cellOf(row, columns, 'price') &&
     stockOf(row, columns) === undefined;
-  const candidates = groupBy(
+  const candidates = Map.groupBy(
     product.filter((each) => optionsOf(each.row).length > 0 || (nameOf(each.row) !== '' && !onlyAddsDetails(each))),
     ({ row }) => optionsOf(row).join('\n'),
   );

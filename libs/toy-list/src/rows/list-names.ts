@@ -1,4 +1,3 @@
-import { groupBy } from '../group-by.js';
 import { identifierHeader } from '../table/column-words.js';
 import type { ListOptions } from '../table/list-options.js';
 import type { ProductRow } from '../table/product-rows.js';
@@ -50,7 +49,7 @@ export function listNames(
   const preferred = named(distinguishing(parts, columns));
   // A catalog that 0.6.0 filled stores its toys under these names. Without them, an import would add each toy again.
   const plain = named(() => false);
-  const plainRows = groupBy(plain, ({ text }) => text);
+  const plainRows = Map.groupBy(plain, ({ text }) => text);
   const known = [unambiguousIn(existing, plain), unambiguousIn(existing, preferred)];
   const knownAt = (offset: number): ListedName | undefined => known.find((names) => names[offset])?.[offset];
   // The bits of `kept` select the repeated options.
@@ -78,7 +77,7 @@ export function unambiguousIn(
   existing: ExistingToys,
   names: readonly ListedName[],
 ): readonly (ListedName | undefined)[] {
-  const rows = groupBy(names, ({ text }) => text);
+  const rows = Map.groupBy(names, ({ text }) => text);
   return names.map((name) => (existing.has(name.text) && rows.get(name.text)?.length === 1 ? name : undefined));
 }
 
@@ -87,8 +86,8 @@ function distinguishing(parts: readonly NameParts[], { header }: ToyColumns): (o
   const identifiers = header.matching(identifierHeader);
   const keyOf = ({ column, value }: VariantOption): string => `${column} ${value.toLowerCase()}`;
   const differing = new Set<VariantOption>();
-  for (const variants of groupBy(parts, ({ title }) => title.product).values())
-    for (const same of groupBy(
+  for (const variants of Map.groupBy(parts, ({ title }) => title.product).values())
+    for (const same of Map.groupBy(
       variants.flatMap(({ options }) => options),
       keyOf,
     ).values())

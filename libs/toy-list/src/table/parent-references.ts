@@ -1,6 +1,5 @@
 import { normalized } from '../cells/normalized.js';
 import { identifierHeader } from './column-words.js';
-import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
 import type { Row } from './product-rows.js';
 
@@ -23,7 +22,7 @@ export function keyIn(row: Row, offset: number): string {
 export function keyIndexes(header: ListHeader, rows: readonly Row[], name: number): readonly KeyIndex[] {
   const offsets = new Set([...header.matching(identifierHeader).slice(0, keyColumnsMax), name, 0]);
   return [...offsets].map((offset) => {
-    const index = groupBy(rows, (row) => keyIn(row, offset));
+    const index = Map.groupBy(rows, (row) => keyIn(row, offset));
     index.delete('');
     return { offset, rows: index };
   });
@@ -34,7 +33,7 @@ export function keyIndexes(header: ListHeader, rows: readonly Row[], name: numbe
  * SKU) is tried, and the one that finds a parent for the most rows is used.
  */
 export function referencesIn(rows: readonly Row[], column: number, keys: readonly KeyIndex[]): ReadonlyMap<Row, Row> {
-  const referring = groupBy(
+  const referring = Map.groupBy(
     rows.filter(({ cells }) => (cells[column] ?? '') !== ''),
     (row) => keyIn(row, column),
   );

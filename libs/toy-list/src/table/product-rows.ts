@@ -1,6 +1,5 @@
 import { normalized } from '../cells/normalized.js';
 import { keyHeader } from './column-words.js';
-import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
 
 /** A row of the file that is not empty. */
@@ -80,7 +79,7 @@ export function productRows(header: ListHeader, rows: readonly Row[], columns: R
   const parents = parentsByKey(header, rows, columns.kind);
   const byHandle = new Map<string, Row>();
   const [key = -1] = header.matching(keyHeader);
-  const namedByKey = groupBy(
+  const namedByKey = Map.groupBy(
     rows.filter(({ cells }) => cells[columns.name] && cells[key]),
     ({ cells }) => cells[key],
   );

@@ -67,12 +67,11 @@ function goalsOf(series: Series): readonly Goal[] {
     ratioGoal(`${labels[name]} ÷ ${labels[to]}`, cpuRatios(series, name, { to }), { kind: 'at most', ratio });
   const { afterOwnWrites = Number.NaN, afterOutsideWrites = Number.NaN } = series.hit?.stale ?? {};
   const stale = afterOwnWrites + afterOutsideWrites;
-  // Before Node.js 24, AsyncLocalStorage runs async hooks for every promise of the process.
-  const hasCheapContexts = Number.parseInt(process.versions.node) >= 24;
   return [
     goal('hit', 'floor', 1.4),
     ...(series.redis ? [goal('hit', 'redis', 1)] : []),
-    ...(hasCheapContexts ? [goal('unmarked', 'plain', 1.1), goal('written', 'plainWritten', 1.15)] : []),
+    goal('unmarked', 'plain', 1.1),
+    goal('written', 'plainWritten', 1.15),
     { goal: 'no stale response', measured: String(stale), met: stale === 0 },
   ];
 }

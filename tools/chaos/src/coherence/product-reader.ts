@@ -79,7 +79,7 @@ class ReaderConnection {
       if (this.socket.connecting) this.socket.destroy();
     });
     this.socket.once('connect', () => this.fill());
-    this.socket.on('data', (chunk) => this.takeOrFail(chunk));
+    this.socket.on('data', (chunk: Buffer) => this.takeOrFail(chunk));
     this.socket.once('end', () => this.socket.destroy());
     this.stallCheck = setInterval(() => this.sendMore(), stallCheckMs);
     const onStop = (): void => void this.socket.destroy();

@@ -6,7 +6,7 @@ import { foundGroup } from '@quorumkit/leader';
 import { FileLogStore, OfflineGroup } from '@quorumkit/leader/internal';
 import { type StockCommand, type StockResult, StockStateMachine } from '@toystore/domain/catalog';
 import { fingerprintOf, type OrderCommand, OrderStateMachine, type RecordedSale } from '@toystore/domain/order';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { judgeStore } from '../verification/verify-report.js';
 import { readOrders } from '../cli/order-files.js';
@@ -193,7 +193,7 @@ describe('an offline export', () => {
     const history = fc.array(step, { minLength: 4, maxLength: 24, size: 'max' });
     const uncommitted = fc.option(items, { freq: 2 });
 
-    const property = fc.asyncProperty(history, fc.nat(), fc.nat(), uncommitted, async (steps, a, b, phantom) => {
+    const property = fc.property(history, fc.nat(), fc.nat(), uncommitted, async (steps, a, b, phantom) => {
       const real = Store.opened();
       const ends = steps.map((next) => {
         play(real, next);

@@ -7,7 +7,7 @@ export type Listener = 'public' | 'internal';
 /** Opens the connections to one listener of a process. */
 export type TransportFactory = (spec: ServiceSpec, listener: Listener) => HttpTransport;
 
-/** The largest Buffer in Node.js 20. The limit is this high because a whole state export arrives in one response. */
+/** The limit is this high because a whole state export arrives in one response. */
 const responseBytesMax = 4 * 1024 ** 3;
 
 /**

@@ -61,7 +61,7 @@ export async function runMutantSpecs(mutant: Mutant): Promise<Catch | undefined>
   const flags = [
     `--transform=${JSON.stringify(Object.fromEntries(transform))}`,
     `--env=${inWorkspace('tools/workspace/jest/first-failure-environment.js')}`,
-    `--testNamePattern=${titles.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&') || '.'}`,
+    `--testNamePattern=${RegExp.escape(titles) || '.'}`,
   ];
   const { failed } = await runSpecs(files, flags, plant(mutant));
   return failed && { ...failed, promise: mutant.breaks };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { describeSlots } from '../../testing/slots/describe-slots.js';
 import { evictionPolicies, type EvictionPolicyName } from './eviction.js';
@@ -101,9 +101,9 @@ describe(`eviction policies compared with naive models, seed ${seed}`, () => {
       policy: evictionPolicies.sieve,
       model: (capacity: number): NaiveModel => new NaiveSieve(capacity),
     },
-  ])('the $name policy has the same entries as its reference model, in the same order', ({ policy, model }) => {
+  ])('the $name policy has the same entries as its reference model, in the same order', async ({ policy, model }) => {
     try {
-      fc.assert(equalsModel(policy, model), { numRuns: 500, seed });
+      await fc.assert(equalsModel(policy, model), { numRuns: 500, seed });
     } catch (error) {
       throw new Error(
         `Replay: CACHE_PROPERTY_SEED=${seed} npx jest libs/cache/src/core/slots/slots.spec.ts\n${String(error)}`,
@@ -119,8 +119,10 @@ describe(`eviction policies compared with naive models, seed ${seed}`, () => {
     { name: 'sieve', policy: evictionPolicies.sieve, other: (capacity: number): NaiveModel => new NaiveLru(capacity) },
   ])(
     'the $name policy differs from the model of the other policy, which shows that the comparison can fail',
-    ({ policy, other }) => {
-      expect(fc.check(equalsModel(policy, other), { numRuns: 500, seed, endOnFailure: true }).failed).toBe(true);
+    async ({ policy, other }) => {
+      const comparison = fc.assert(equalsModel(policy, other), { numRuns: 500, seed, endOnFailure: true });
+
+      await expect(comparison).rejects.toThrow('Property failed');
     },
   );
 

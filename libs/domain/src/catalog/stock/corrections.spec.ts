@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Correction, InitialProduct, StockCommand, StockResult } from './stock-command.js';
 import { StockLedger } from './stock-ledger.js';
 
@@ -160,8 +160,8 @@ describe('StockLedger under any sequence of sales, retries, restocks, imports, c
     fc.record({ action: fc.constant('restart' as const) }),
   );
 
-  it('matches a simple model, returns the original result for a retried sale, and accounts for every sale', () => {
-    fc.assert(
+  it('matches a simple model, returns the original result for a retried sale, and accounts for every sale', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const [catalog, neverRestarted] = [new Catalog(), new Catalog()];
         const both = [catalog, neverRestarted];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StockCommand, StockResult } from './stock-command.js';
 import { StockLedger } from './stock-ledger.js';
 
@@ -111,8 +111,8 @@ const fieldsOf = (ledger: StockLedger) =>
   Object.entries(ledger).filter(([field]) => !['legacy', 'similarNames'].includes(field));
 
 describe('StockLedger with any sequence of commands', () => {
-  it('conserves stock and executes each debit id at most once', () => {
-    fc.assert(
+  it('conserves stock and executes each debit id at most once', async () => {
+    await fc.assert(
       fc.property(debitLog, (commands) => {
         const ledger = new StockLedger();
         const sold = new Map<number, { name: string; quantity: number }>();
@@ -139,8 +139,8 @@ describe('StockLedger with any sequence of commands', () => {
     );
   });
 
-  it('reaches the same state and results when a snapshot from any point replaces any other state', () => {
-    fc.assert(
+  it('reaches the same state and results when a snapshot from any point replaces any other state', async () => {
+    await fc.assert(
       fc.property(log, fc.nat(), log, (commands, position, replaced) => {
         const snapshotAt = position % (commands.length + 1);
         const [whole, before, after] = [new StockLedger(), new StockLedger(), new StockLedger()];
@@ -159,8 +159,8 @@ describe('StockLedger with any sequence of commands', () => {
     );
   });
 
-  it('keeps no deduplication record for a debit that the order leader has reported as finished (settledThrough)', () => {
-    fc.assert(
+  it('keeps no deduplication record for a debit that the order leader has reported as finished (settledThrough)', async () => {
+    await fc.assert(
       fc.property(log, (commands) => {
         const ledger = new StockLedger();
         commands.forEach((each, offset) => ledger.apply({ index: offset + 1, command: each }));

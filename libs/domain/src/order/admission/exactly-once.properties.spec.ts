@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { computedOf, type OrderRequest } from '@toystore/contracts';
 import { until } from '@toystore/harness';
 import { type CatalogFault, FakeCatalog } from '../testing/fake-catalog.js';
@@ -72,10 +72,8 @@ class Faults {
 }
 
 const ordersOf = (hasIntents: boolean) =>
-  fc.asyncProperty(
-    fc.array(anyOrder, { minLength: 1, maxLength: 12 }),
-    fc.array(fate, { maxLength: 40 }),
-    (orders, fates) => placeAll(orders, fates, hasIntents),
+  fc.property(fc.array(anyOrder, { minLength: 1, maxLength: 12 }), fc.array(fate, { maxLength: 40 }), (orders, fates) =>
+    placeAll(orders, fates, hasIntents),
   );
 
 describe('concurrent orders under random crashes, leader changes and catalog faults', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyMemory } from './key-memory.js';
 import type { FinishedKey } from './settlement.js';
 import type { Settlement } from './order-command.js';
@@ -32,9 +32,9 @@ const key = fc.oneof(
 const fingerprint = fc.oneof(fc.stringMatching(/^[0-9a-f]{16}$/), visible);
 
 describe('KeyMemory (stores the idempotency keys of finished orders)', () => {
-  it('returns the stored keys, oldest first, until they expire', () => {
+  it('returns the stored keys, oldest first, until they expire', async () => {
     const finish = fc.record({ key, fingerprint, settlement, pauseMs: fc.nat(300) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(finish, { maxLength: 60 }), fc.nat(8), (finishes, countMax) => {
         const memory = new KeyMemory(retentionMs);
         let model: FinishedKey[] = [];

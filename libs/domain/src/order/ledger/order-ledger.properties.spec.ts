@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DebitOutcome, OrderCommand, RecordedSale } from './order-command.js';
 import { OrderLedger } from './order-ledger.js';
 
@@ -87,8 +87,8 @@ function replay(commands: readonly OrderCommand[], ledger = new OrderLedger(), f
 }
 
 describe('OrderLedger with any sequence of commands', () => {
-  it('places at most one order per idempotency key, and numbers orders without gaps', () => {
-    fc.assert(
+  it('places at most one order per idempotency key, and numbers orders without gaps', async () => {
+    await fc.assert(
       fc.property(log, (commands) => {
         const ledger = new OrderLedger();
         const numbers: number[] = [];
@@ -112,8 +112,8 @@ describe('OrderLedger with any sequence of commands', () => {
     );
   });
 
-  it('reaches the same state when a snapshot from any point replaces any other state', () => {
-    fc.assert(
+  it('reaches the same state when a snapshot from any point replaces any other state', async () => {
+    await fc.assert(
       fc.property(log, fc.nat(), fc.boolean(), log, (generated, position, hasSession, replaced) => {
         const commands = hasSession ? [openSession, ...generated] : generated;
         const snapshotAt = position % (commands.length + 1);
@@ -133,8 +133,8 @@ describe('OrderLedger with any sequence of commands', () => {
     );
   });
 
-  it('never decreases settledThrough (the id up to which all order requests are finished), and keeps it below every pending request', () => {
-    fc.assert(
+  it('never decreases settledThrough (the id up to which all order requests are finished), and keeps it below every pending request', async () => {
+    await fc.assert(
       fc.property(log, (commands) => {
         const ledger = new OrderLedger();
         let before = 0;
@@ -153,8 +153,8 @@ describe('OrderLedger with any sequence of commands', () => {
 const minuteOf = (ms?: number) => (ms === undefined ? undefined : `1970-01-01T00:0${Math.floor(ms / 60_000)}:00Z`);
 
 describe('OrderLedger with duplicated log entries', () => {
-  it('has one order for each sale that was sold, as the first entry with that sale describes it', () => {
-    fc.assert(
+  it('has one order for each sale that was sold, as the first entry with that sale describes it', async () => {
+    await fc.assert(
       fc.property(logOf(steps.sales), (commands) => {
         const firstSeen = new Map<string, RecordedSale & { time: string | undefined }>();
         for (const command of commands)
@@ -178,11 +178,11 @@ describe('OrderLedger with duplicated log entries', () => {
     );
   });
 
-  it('places the same orders when the entries for order requests and their outcomes appear again later in the log', () => {
-    fc.assert(
+  it('places the same orders when the entries for order requests and their outcomes appear again later in the log', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom(...results), { minLength: 1, maxLength: 8 }),
-        fc.infiniteStream(fc.nat(100)),
+        fc.iterator(fc.nat(100), { minLength: Infinity }),
         (outcomes, random) => {
           const randomBelow = (limit: number): number => (random.next().value as number) % limit;
           const ledger = new OrderLedger();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LedgerInvariantError } from './invariant.js';
 import { KeyBlock, soughtKey } from './key-block.js';
 import { OptionalContents } from './optional-contents.js';
@@ -113,16 +113,16 @@ describe.each<[string, Format<unknown>]>(Object.entries({ keys, orders, notes, t
   (_, format) => {
     const items = fc.array(format.item, { minLength: 1, maxLength: 4 });
 
-    it('returns what was written', () => {
-      fc.assert(
+    it('returns what was written', async () => {
+      await fc.assert(
         fc.property(items, (written) => {
           expect(format.read(format.write(written), written.length)).toEqual(written);
         }),
       );
     });
 
-    it('is rejected if it ends inside a record', () => {
-      fc.assert(
+    it('is rejected if it ends inside a record', async () => {
+      await fc.assert(
         fc.property(items, (written) => {
           const bytes = format.write(written);
           const boundaries = range(written.length).map((count) => format.write(written.slice(0, count)).length);
@@ -140,9 +140,9 @@ describe.each<[string, Format<unknown>]>(Object.entries({ keys, orders, notes, t
       );
     });
 
-    it('is read or rejected, whichever bytes are overwritten', () => {
+    it('is read or rejected, whichever bytes are overwritten', async () => {
       const byte = fc.oneof(fc.nat(0xff), fc.constantFrom(0, 0x0a, 0x20, 0x80, 0xff));
-      fc.assert(
+      await fc.assert(
         fc.property(items, fc.array(fc.tuple(fc.nat(), byte), { minLength: 1 }), (written, damage) => {
           const bytes = Buffer.from(format.write(written));
           for (const [position, value] of damage) bytes[position % bytes.length] = value;
@@ -172,8 +172,8 @@ describe('KeyBlock', () => {
 });
 
 describe('PackedFields', () => {
-  it('reads a number and a text back, and rejects every shorter buffer', () => {
-    fc.assert(
+  it('reads a number and a text back, and rejects every shorter buffer', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), text, (number, written) => {
         const fields = new PackedFields(Buffer.alloc(8 + packedBytesMax(written)));
         fields.writeNumber(number);

@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ordersPerBlock } from './order-block.js';
 import { PlacedOrders } from './placed-orders.js';
 
 describe('PlacedOrders', () => {
-  it('numbers orders from 0 and returns them unchanged, for any product name and quantity', () => {
+  it('numbers orders from 0 and returns them unchanged, for any product name and quantity', async () => {
     const order = fc.record({
       name: fc.constantFrom('tux', 'Ente 🦆', '__proto__', ''),
       quantity: fc.oneof(fc.integer({ min: 1, max: 100_000 }), fc.constantFrom(65_535, 65_536, 2 ** 32 - 1)),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(order, { maxLength: 600 }), (given) => {
         const orders = new PlacedOrders();
         const numbers = given.map((order) => orders.place(order));

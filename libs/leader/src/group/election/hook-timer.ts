@@ -47,8 +47,6 @@ export class HookTimer {
 
   cancel(): void {
     this.timer.cancel();
-    // An enabled storage slows down every promise of the process.
-    this.context.disable();
   }
 
   private count(addedCalls: number): void {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type LogTime,
   type TimeStamp,
@@ -52,8 +52,8 @@ function run(steps: readonly Step[]): { readonly time: LogTime; readonly measure
 }
 
 describe('log time (the clock that replicas derive from the timestamps of log entries)', () => {
-  it("deviates by at most one hour per day from the elapsed time that the leaders' monotonic clocks measure, whatever the wall clocks show", () => {
-    fc.assert(
+  it("deviates by at most one hour per day from the elapsed time that the leaders' monotonic clocks measure, whatever the wall clocks show", async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep, { minLength: 2, maxLength: 30 }), fc.nat(), fc.nat(), (steps, one, other) => {
         const times = run(steps);
         const [earlier, later] = [one % steps.length, other % steps.length].sort((left, right) => left - right) as [
@@ -70,13 +70,13 @@ describe('log time (the clock that replicas derive from the timestamps of log en
     );
   });
 
-  it('never decreases, even if the timestamps are in an order that no leader would produce', () => {
+  it('never decreases, even if the timestamps are in an order that no leader would produce', async () => {
     const anyStamp = fc.record({
       wallMs: fc.integer({ min: -noon, max: 100 * noon }),
       term: fc.nat(3),
       leadingMs: fc.nat(day),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(anyStamp, fc.nat(3)), { maxLength: 30 }), (entries) => {
         let time = beforeTheFirstEntry;
         for (const [stamp, entryTerm] of entries) {

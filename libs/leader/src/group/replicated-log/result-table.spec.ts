@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type RecordedResultRow, ResultTable } from './result-table.js';
 
 function table(limits: Partial<{ resultsMax: number; resultTtlMs: number }> = {}): ResultTable {
@@ -45,7 +45,7 @@ describe('ResultTable, which stores command results by idempotency key,', () => 
     expect(restored.rows().map(([key]) => key)).toEqual(['b']);
   });
 
-  it('evicts the same results as a reference model for any sequence of inserts, expiry and snapshots', () => {
+  it('evicts the same results as a reference model for any sequence of inserts, expiry and snapshots', async () => {
     const steps = fc.array(
       fc.oneof(
         fc.record({ kind: fc.constant('record' as const), passed: fc.nat(300) }),
@@ -54,7 +54,7 @@ describe('ResultTable, which stores command results by idempotency key,', () => 
       ),
       { maxLength: 200 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const results = table({ resultsMax: 20 });
         let list: RecordedResultRow[] = [];

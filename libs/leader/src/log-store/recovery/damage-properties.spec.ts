@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { StoredState } from '@quorumkit/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { batch, run, snapshot, vote } from '../../testing/log-store-conformance.js';
 import { StorageDamagedError } from '../errors.js';
 import type { FileLogStore } from '../file-log-store.js';
@@ -76,7 +76,7 @@ describe('log recovery with one damaged file', () => {
 
   it('returns the whole log or reports damage, whatever bytes were overwritten, inserted or removed', async () => {
     await fc.assert(
-      fc.asyncProperty(damagedFile, ({ path, content }) => expectIntactOrDamageReport(diskWith(path, content))),
+      fc.property(damagedFile, ({ path, content }) => expectIntactOrDamageReport(diskWith(path, content))),
       { numRuns: 1_500 },
     );
 

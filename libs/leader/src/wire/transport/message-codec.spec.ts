@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Entry, Envelope, LogIndex, Message, ReplicaId, Term } from '@quorumkit/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MalformedMessageError } from './byte-frame.js';
 import { decodeEnvelope, encodeEnvelope } from './message-codec.js';
 
@@ -96,16 +96,16 @@ const plain = (value: unknown): unknown =>
   );
 
 describe('message codec', () => {
-  it('decodes every encoded message unchanged', () => {
-    fc.assert(
+  it('decodes every encoded message unchanged', async () => {
+    await fc.assert(
       fc.property(envelope, (sent) => expect(plain(decodeEnvelope(encodeEnvelope(sent)))).toEqual(plain(sent))),
     );
   });
 
   // The package's first release decodes only version 1 of the wire format. Preferring that version lets a group that
   // has never changed its members be upgraded one replica at a time.
-  it('uses wire format version 2 only for a message with a log store id or a membership configuration, and otherwise version 1', () => {
-    fc.assert(
+  it('uses wire format version 2 only for a message with a log store id or a membership configuration, and otherwise version 1', async () => {
+    await fc.assert(
       fc.property(envelope, (sent) => {
         const { storeId, configuration: members } = sent.message as {
           readonly storeId?: number;
@@ -117,8 +117,8 @@ describe('message codec', () => {
     );
   });
 
-  it('rejects a message that is truncated at any position', () => {
-    fc.assert(
+  it('rejects a message that is truncated at any position', async () => {
+    await fc.assert(
       fc.property(envelope, fc.nat(), (sent, cut) => {
         const bytes = encodeEnvelope(sent);
 
@@ -127,8 +127,8 @@ describe('message codec', () => {
     );
   });
 
-  it('rejects a message with trailing bytes', () => {
-    fc.assert(
+  it('rejects a message with trailing bytes', async () => {
+    await fc.assert(
       fc.property(envelope, (sent) =>
         expect(() => decodeEnvelope(Buffer.concat([encodeEnvelope(sent), Buffer.of(0)]))).toThrow(
           MalformedMessageError,
@@ -137,8 +137,8 @@ describe('message codec', () => {
     );
   });
 
-  it('either decodes arbitrary bytes or throws a MalformedMessageError, never another error', () => {
-    fc.assert(
+  it('either decodes arbitrary bytes or throws a MalformedMessageError, never another error', async () => {
+    await fc.assert(
       fc.property(
         envelope,
         fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkLinearizable } from './check-linearizable.js';
 import type { Model, Operation } from './model.js';
 
@@ -67,9 +67,9 @@ describe('checkLinearizable', () => {
     expect(verdict.kind).toBe('undecided');
   });
 
-  it('agrees with a brute-force search on small random histories', () => {
+  it('agrees with a brute-force search on small random histories', async () => {
     let violations = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (history) => {
         const expected = explainable(register, history);
         if (!expected) violations += 1;
