@@ -21,6 +21,18 @@ for (const key of ['aborted', 'reason', 'throwIfAborted', 'onabort', 'addEventLi
     },
   });
 
+/** Records each read of the signal's internal state, which `AbortSignal.any` reads instead of its properties. */
+function watchState(signal: AbortSignal): void {
+  for (const key of Object.getOwnPropertySymbols(signal)) {
+    let value: unknown = Reflect.get(signal, key);
+    Object.defineProperty(signal, key, {
+      enumerable: false,
+      get: () => (used.add(signal), value),
+      set: (next: unknown) => (value = next),
+    });
+  }
+}
+
 /**
  * False in Bun and Deno, whose built-in functions can react to an `AbortSignal` without reading its properties, so
  * `watchingPrototype` does not detect that use.
@@ -35,6 +47,7 @@ export class WatchedSignal {
 
   constructor() {
     Object.setPrototypeOf(this.controller.signal, watchingPrototype);
+    watchState(this.controller.signal);
   }
 
   get isUsed(): boolean {
