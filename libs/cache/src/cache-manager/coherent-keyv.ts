@@ -30,6 +30,7 @@ export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache,
     options?.raw === true && !Array.isArray(key)
       ? store.forWrap(() => get(key, options))
       : get(key, options)) as Keyv['get'];
+  keyv.getRaw = ((key: string) => keyv.get(key, { raw: true })) as Keyv['getRaw'];
   cache.runtime.advice.bridgeCreated();
   return keyv;
 }

@@ -31,7 +31,6 @@ export function createKeyv6(Keyv6: new (options: object) => Keyv, store: KeyvSto
     get: (keys: string | string[], options?: { readonly raw?: boolean }) =>
       oneOrEach(options?.raw === true ? getRaw : get)(keys),
     getMany: each(get),
-    getRaw,
     getManyRaw: each(getRaw),
     has: oneOrEach(has),
     hasMany: each(has),
