@@ -19,6 +19,8 @@ COPY . .
 RUN npm ci --ignore-scripts && node tools/workspace/build.mjs && node tools/packing/dist/main.js assemble \
   && cp "$(command -v node)" /node && mkdir -p -m 770 /folders/data /folders/secret \
   && if [ -f /usr/local/LICENSE ]; then cp /usr/local/LICENSE dist/LICENSE.node; fi
+# Node.js needs libatomic, which Debian's slim image lacks.
+RUN cp /usr/lib/*/libatomic.so.1 / && cp /usr/share/doc/libatomic1/copyright dist/LICENSE.libatomic
 # The `toystore` command is a link, so that no wrapper stands between the lab and its signals, input and exit code. The
 # lab recognizes the link's name, and then takes its defaults from the container.
 RUN cp LICENSE dist && chmod 644 dist/LICENSE && chmod 755 dist/tools/lab/dist/main.js \
@@ -26,6 +28,7 @@ RUN cp LICENSE dist && chmod 644 dist/LICENSE && chmod 755 dist/tools/lab/dist/m
 
 FROM ${BASE_IMAGE}
 COPY --from=build /node /usr/local/bin/node
+COPY --from=build /libatomic.so.1 /usr/lib/
 COPY --from=build /commands/ /usr/local/bin/
 COPY --from=dependencies /image/node_modules /opt/toystore/node_modules
 COPY --from=build /build/dist /opt/toystore

@@ -73,7 +73,7 @@ export class ContainerEngine {
   /** Builds the repository's image on a base image that is made from this machine's own programs. */
   async build(name: string, checkout: string): Promise<void> {
     await run('sh', [fileURLToPath(new URL('make-base-image.sh', import.meta.url))], { env: this.env });
-    const base = ['NODE_IMAGE', 'BASE_IMAGE'].flatMap((image) => ['--build-arg', `${image}=localhost/base`]);
+    const base = ['--build-arg=NODE_IMAGE=localhost/base', '--build-arg=BASE_IMAGE=localhost/slim'];
     const args = ['build', '--isolation=chroot', '--layers=false', ...base, '--tag', name, checkout];
     // The build runs on the host network, because npm cannot reach a registry from the test network.
     await run('podman', args, { env: this.env, maxBuffer: outputBytesMax });

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds localhost/base from this machine's Node.js and libraries. It replaces the Dockerfile's base images, which come
-# from Docker's registry. The image trusts the same certificate authorities as this machine.
+# Builds localhost/base and localhost/slim from this machine's Node.js and libraries. They replace the Dockerfile's base
+# images, which come from Docker's registry. They trust the same certificate authorities as this machine.
 set -eu
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
@@ -24,6 +24,14 @@ cp -a "$(npm root --global)/npm" "$root/usr/lib/node_modules"
 ln -s ../lib/node_modules/npm/bin/npm-cli.js "$root/usr/bin/npm"
 cp -L /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs"
 
-tar --create --directory "$root" . | podman import \
-  --change 'ENV PATH=/usr/local/bin:/usr/bin' \
-  --change 'ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt' - localhost/base
+cp -L --parents /usr/share/doc/libatomic1/copyright "$root"
+
+import() {
+  tar --create --directory "$root" . | podman import \
+    --change 'ENV PATH=/usr/local/bin:/usr/bin' \
+    --change 'ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt' - "$1"
+}
+import localhost/base
+# Debian's slim image has neither Node.js nor the library that only Node.js needs.
+rm "$root/usr/bin/node" "$root"/usr/lib/*/libatomic.so.1
+import localhost/slim
