@@ -63,7 +63,7 @@ const bannedSyntax = [
   { selector: 'TSAsExpression > TSAnyKeyword', message: 'Use a specific type.' },
   { selector: 'SpreadElement > ObjectExpression', message: 'Write the properties without a spread.' },
   {
-    selector: 'ExpressionStatement > CallExpression[callee.object.name="fc"]',
+    selector: 'ExpressionStatement > CallExpression[callee.object.name="fc"][callee.property.name="assert"]',
     message: 'Await the property, or its test cannot fail.',
   },
 ];

@@ -18,7 +18,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 it('add-package.mjs installs the contracts, with which another application compiles and validates an order', async () => {
   const application = join(folder, 'application');
-  await installInto(application, { type: 'module' }, ['@types/node@20']);
+  await installInto(application, { type: 'module' }, ['@types/node@26']);
   await mkdir(join(application, 'src'));
   await writeFile(join(application, 'src/main.ts'), program);
 

@@ -3,7 +3,7 @@ import { run } from './run.js';
 
 const packages = [
   ...['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@12`),
-  ...['reflect-metadata@0.2', 'rxjs@7', '@types/node@20', 'pg@8', '@types/pg@8', 'dataloader@2'],
+  ...['reflect-metadata@0.2', 'rxjs@7', '@types/node@26', 'pg@8', '@types/pg@8', 'dataloader@2'],
   ...['typeorm@1', 'drizzle-orm@0.45', 'prisma@7', '@prisma/client@7', '@prisma/adapter-pg@7'],
   // MikroORM requires one version for all its packages.
   ...['@mikro-orm/core@6.6.17', '@mikro-orm/postgresql@6.6.17'],

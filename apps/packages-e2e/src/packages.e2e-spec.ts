@@ -23,7 +23,7 @@ import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { run, startProgram } from './run.js';
 
 const common = [
-  ...['reflect-metadata@0.2', 'rxjs@7', 'cache-manager@7', 'keyv@5', '@types/node@20'],
+  ...['reflect-metadata@0.2', 'rxjs@7', 'cache-manager@7', 'keyv@5', '@types/node@26'],
   ...['@nestjs/throttler@6', '@opentelemetry/sdk-trace-node@2'],
 ];
 const forgeryProtection = [

@@ -118,7 +118,7 @@ async function buildOnNest12(application: string): Promise<void> {
 async function installNest11(application: string, libraries: readonly string[]): Promise<void> {
   const nest = ['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@11`);
   const cache = libraries.filter((file) => file.includes('quorumkit-cache'));
-  await installInto(application, {}, [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@20', ...cache]);
+  await installInto(application, {}, [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@26', ...cache]);
 }
 
 async function buildOnNest11(application: string): Promise<void> {

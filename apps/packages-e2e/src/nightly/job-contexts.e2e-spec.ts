@@ -9,7 +9,7 @@ import { run } from '../run.js';
 
 const packages = [
   ...['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@12`),
-  ...['reflect-metadata@0.2', 'rxjs@7', '@types/node@20'],
+  ...['reflect-metadata@0.2', 'rxjs@7', '@types/node@26'],
   ...['@sentry/nestjs@11', 'nestjs-cls@7', 'nestjs-pino@5', 'pino@10', 'pino-http@11', '@nestjs/observe@0.3'],
   // MikroORM requires one version for all its packages.
   ...['core', 'decorators', 'postgresql'].map((name) => `@mikro-orm/${name}@7.2.16`),

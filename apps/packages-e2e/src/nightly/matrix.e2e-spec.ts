@@ -30,7 +30,7 @@ describe('an application with the packed leader package', () => {
     programs = join(folder, 'programs/node_modules/.bin');
     application = join(folder, 'nest12');
     const nest = ['common', 'core', 'platform-fastify', 'platform-express'].map((name) => `@nestjs/${name}@12`);
-    const packages = [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@20', ...libraries];
+    const packages = [...nest, 'reflect-metadata@0.2', 'rxjs@7', '@types/node@26', ...libraries];
     await installInto(application, { type: 'module' }, packages);
     await mkdir(join(application, 'src'));
     await writeFile(join(application, 'src/counter.ts'), counterProgram());

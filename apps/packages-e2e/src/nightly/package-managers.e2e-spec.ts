@@ -145,7 +145,7 @@ describe('a pnpm project with @prometheus-io/client instead of prom-client', () 
   beforeAll(async () => {
     project = join(folder, 'metrics');
     const shell = await useManager('pnpm@10', project);
-    const others = { '@prometheus-io/client': '0.16', '@types/node': '20' };
+    const others = { '@prometheus-io/client': '0.16', '@types/node': '26' };
     await write(project, { 'package.json': { type: 'module', dependencies: { ...dependencies, ...others } } });
     await shell(project, ...addPackages);
     copyFixtures('metrics', join(project, 'src'));
