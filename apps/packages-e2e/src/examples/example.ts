@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { freePort } from '@quorumkit/leader/testing';
 import type { RunningProgram } from '@toystore/harness';
 import { untilTrue } from '../counting.js';
@@ -8,30 +8,23 @@ import { checkout } from '../readme-programs.js';
 import { run, startProgram } from '../run.js';
 
 export interface Installed {
-  /** The folder of an existing npm installation of NestJS 11 with its CLI and Jest. */
-  readonly nest11: string;
+  /** The folder that receives the copies of the examples. */
+  readonly parent: string;
   readonly libraries: readonly string[];
 }
 
-/**
- * Copies an example out of the checkout, installs it from the tarballs and builds it.
- *
- * To save time, the copy starts with the packages of an existing installation. npm then adds and removes packages
- * until they match the example's package.json, so an undeclared dependency still fails the example.
- */
+/** Copies an example out of the checkout, installs it from the tarballs and builds it. */
 export async function buildExample(
   name: string,
   packages: readonly string[],
-  { nest11, libraries }: Installed,
+  { parent, libraries }: Installed,
 ): Promise<string> {
   const source = join(checkout, 'apps/examples', name);
-  const folder = join(dirname(nest11), name);
+  const folder = join(parent, name);
   mkdirSync(folder);
   // Files that Git ignores are left out, because a developer may have run the example in the checkout.
   const files = await run(source, 'git', 'ls-files', '--cached', '--others', '--exclude-standard');
   for (const file of files.trim().split('\n')) cpSync(join(source, file), join(folder, file));
-  await run(nest11, 'cp', '-al', 'node_modules', folder);
-  cpSync(join(nest11, 'package-lock.json'), join(folder, 'package-lock.json'));
   const tarballs = libraries.filter((file) => packages.some((one) => basename(file).startsWith(`quorumkit-${one}-`)));
   await run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...tarballs);
   await run(folder, 'npm', 'run', 'build');
