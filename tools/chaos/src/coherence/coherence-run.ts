@@ -61,7 +61,9 @@ export async function runCoherence(options: CoherenceOptions): Promise<Coherence
       const reading = Array.from({ length: readers }, (_, id) => {
         const frontend = shopping.frontends[id % shopping.frontends.length];
         if (frontend === undefined) throw new RangeError('There is no frontend to read from.');
-        return readProducts({ ...shared, random: random.split(), frontend, depth: readsInFlight });
+        // Pipelined reads wait behind a miss, often until a partition has ended, and then cannot reveal a stale hit.
+        const depth = Math.floor(id / shopping.frontends.length) % 2 === 0 ? 1 : readsInFlight;
+        return readProducts({ ...shared, random: random.split(), frontend, depth });
       });
       return [...buying, ...reading, watchRestocks(shared).then((seen) => (restocks = seen))];
     },

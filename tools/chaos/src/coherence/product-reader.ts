@@ -16,7 +16,7 @@ export interface ProductReaderOptions {
   readonly bound: StockBound;
   readonly changeClock: ChangeClock;
   readonly tally: ReadTally;
-  /** The number of reads in flight on the connection. */
+  /** The number of reads in flight on the connection. With 1, reads are never pipelined. */
   readonly depth: number;
   readonly stop: AbortSignal;
 }
@@ -157,7 +157,7 @@ class ReaderConnection {
   private sendMore(): void {
     const [oldest] = this.inFlight;
     const stands = oldest !== undefined && performance.now() - oldest.sentAtMs > stallMs;
-    if (stands && this.inFlight.length < inFlightMax) this.send(1);
+    if (stands && this.options.depth > 1 && this.inFlight.length < inFlightMax) this.send(1);
   }
 
   private send(count: number): void {
