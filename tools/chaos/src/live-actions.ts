@@ -111,7 +111,8 @@ export async function runMutantWithReaders({ name: without, breaks }: Mutant): P
   const { stale, violations } = await runCoherence({
     readers: 12,
     frontends: 3,
-    reads: 1_000_000,
+    // Some bugs need a long partition, which a fast machine would not reach within a fixed number of reads.
+    reads: Infinity,
     secondsMax: 600,
     seed: 1,
     meanGapMs: 4000,
