@@ -9,3 +9,17 @@ export function inspectProvider<T>(inspect: () => T, fallback: T): T {
     return fallback;
   }
 }
+
+/** Returns the provider behind a proxy of `@nestjs/observe`, which runs getters on its target, or else the argument. */
+export function targetOf<Provider extends object>(provider: Provider): Provider {
+  const self = Symbol('self');
+  Reflect.defineProperty(provider, self, {
+    configurable: true,
+    get(this: Provider): Provider {
+      return this;
+    },
+  });
+  const target = Reflect.get(provider, self) as Provider | undefined;
+  Reflect.deleteProperty(provider, self);
+  return target ?? provider;
+}

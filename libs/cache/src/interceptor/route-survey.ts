@@ -9,7 +9,7 @@ import {
   type ModulesContainer,
 } from '@nestjs/core';
 
-import { inspectProvider } from '../integrations/inspect-provider.js';
+import { inspectProvider, targetOf } from '../integrations/inspect-provider.js';
 import { clsStoreReader } from '../integrations/nestjs-cls.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
 import { handlerOf } from './path-key.js';
@@ -168,8 +168,10 @@ export function parametersOf(
 }
 
 function storeReaderOf({ name, instance }: Wrapper): (() => unknown) | undefined {
-  if (instance instanceof AsyncLocalStorage) return () => instance.getStore() as unknown;
-  return clsStoreReader(name, instance);
+  if (!(instance instanceof AsyncLocalStorage)) return clsStoreReader(name, instance);
+  // Node.js keeps one store for a storage, and another for a proxy of it. The application may use either.
+  const storage = targetOf(instance);
+  return (): unknown => storage.getStore() ?? instance.getStore();
 }
 
 /** Returns the request-scoped providers that a class injects, directly or indirectly. An instance has none. */
