@@ -35,6 +35,7 @@ export class PoolCaller implements HttpCaller {
     this.basePath = url.pathname.replace(/\/+$/, '');
     this.pool = new Pool(url.origin, {
       connections: options.connections,
+      allowH2: false,
       pipelining: 1,
       // Disable undici's timeouts, because each call has one timeout for the whole exchange.
       headersTimeout: 0,

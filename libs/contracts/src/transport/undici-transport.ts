@@ -42,6 +42,7 @@ export class UndiciTransport implements HttpTransport {
   constructor(private readonly options: UndiciTransportOptions) {
     this.pool = new Pool(originOf(options.baseUrl), {
       connections: options.connections ?? 128,
+      allowH2: false,
       // Pipelining is off. When a connection breaks, undici resends the pipelined requests after the first one, even if
       // they are not idempotent.
       pipelining: 1,

@@ -42,7 +42,11 @@ export class EtcdGateway {
     const { address, callMs, callMsMax, tls, credentials } = options;
     this.timeouts = new EtcdTimeouts({ minMs: callMs, maxMs: callMsMax });
     const connector = (): Connector =>
-      buildConnector({ timeout: this.timeouts.msOf('/v3/kv/txn'), secureContext: secureContextOf(tls) });
+      buildConnector({
+        allowH2: false,
+        timeout: this.timeouts.msOf('/v3/kv/txn'),
+        secureContext: secureContextOf(tls),
+      });
     // Read the TLS files now, so that a missing file makes startup fail.
     connector();
     if (credentials !== undefined) passwordOf(credentials);

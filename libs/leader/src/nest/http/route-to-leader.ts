@@ -21,7 +21,7 @@ const electionWaitMsMax = 2000;
 /** How many calls to a slow log server may pass until a follower knows the new leader. */
 const callsInElection = 5;
 
-const newAgent = (): Agent => new Agent({ connect: { keepAliveInitialDelay: keepAliveDelayMs } });
+const newAgent = (): Agent => new Agent({ allowH2: false, connect: { keepAliveInitialDelay: keepAliveDelayMs } });
 /** The global dispatcher is not used, because it may send requests and their credentials through an outbound proxy. */
 let direct = newAgent();
 

@@ -211,6 +211,7 @@ export class HttpMemberCalls implements MemberCalls {
       existing ??
       new Pool(splitMemberUrl(member.url).origin, {
         connections: connectionsPerMember,
+        allowH2: false,
         pipelining: 1,
         connectTimeout: this.limits.connectTimeoutMs ?? connectTimeoutMsDefault,
         connect: { lookup: lookUpHost, keepAliveInitialDelay: keepAliveDelayMs },

@@ -136,6 +136,7 @@ export class PeerLane {
   private connect(): Client {
     const { baseUrl, inFlightMax, connectTimeoutMs, answerBytesMax: responseBytesMax } = this.options;
     return new Client(baseUrl, {
+      allowH2: false,
       pipelining: inFlightMax,
       connectTimeout: connectTimeoutMs,
       connect: { lookup: lookUpHost, keepAliveInitialDelay: keepAliveDelayMs },
