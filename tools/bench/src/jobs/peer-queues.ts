@@ -20,7 +20,7 @@ interface GraphileWorker {
 
 /** Opens pg-boss without a worker, because only its `send` is measured. */
 export async function openPgBoss(url: string): Promise<Pick<Queue, 'add'>> {
-  const boss = new (loadPackage(setting('PEER_FOLDER'), 'pg-boss') as PgBoss)(url);
+  const boss = new (loadPackage(setting('PEER_FOLDER'), 'pg-boss') as { readonly PgBoss: PgBoss }).PgBoss(url);
   await boss.start();
   await boss.createQueue('work');
   return { add: (id, at) => boss.send('work', { id }, { startAfter: at }) };

@@ -10,6 +10,6 @@ export interface Queue {
 
 export const concurrency = 10;
 
-export const peerVersions = { 'pg-boss': '10.4.2', 'graphile-worker': '0.17.3' } as const;
+export const peerVersions = { 'pg-boss': '12.45.0', 'graphile-worker': '0.18.1' } as const;
 
 export type Peer = keyof typeof peerVersions;
