@@ -11,7 +11,7 @@ describe('a bug injected by the simulate command (a mutant)', () => {
   });
 
   it('can be selected with --without, and the command exits with 0 when the bug violates a guarantee as expected', async () => {
-    const run = await runTool(['cache', '--replay', '2', '--without', 'serves entries without a lease']);
+    const run = await runTool(['cache', '--replay', '5', '--without', 'serves entries without a lease']);
 
     expect(run).toMatchObject({ exitCode: 0, output: expect.stringContaining('BROKEN: Fresh Reads') });
   });
