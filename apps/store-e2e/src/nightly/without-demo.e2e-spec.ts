@@ -2,13 +2,13 @@ import { describe, expect, it } from '@jest/globals';
 import { startStoreUnderTest } from '../store-under-test.js';
 
 const moduleOf = (code: string): string => `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
-const hooks = moduleOf(`export function load(url, context, next) {
+const hooks = moduleOf(`(await import('node:module')).registerHooks({ load(url, context, next) {
   if (url.includes('/libs/demo/')) throw new Error('The demonstration is not installed.');
   return next(url, context);
-}`);
+} });`);
 // `--enable-source-maps` makes a service load individual modules instead of its bundle, so that the loader hook in
 // `hooks` can block those of the demo library.
-const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('node:module')).register('${hooks}');`)}`;
+const NODE_OPTIONS = `--enable-source-maps --import ${hooks}`;
 
 describe('services that cannot load the demo library', () => {
   it('sell a toy when the /lab dashboard and Raft message tracing are off', async () => {

@@ -29,7 +29,7 @@ export function plant({ name, edits }: Planted): Record<string, string> {
   for (const path of new Set(edits.map(([file]) => inWorkspace(file)))) {
     withMutant({ name, edits }, { path, text: existsSync(path) ? readFileSync(path, 'utf8') : '' });
   }
-  const hook = pathToFileURL(inWorkspace('tools/simulate/dist/mutants/register-hook.js'));
+  const hook = pathToFileURL(inWorkspace('tools/simulate/dist/mutants/load-hook.js'));
   return {
     [variable]: JSON.stringify({ name, edits }),
     NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${hook.href}`,
