@@ -10,7 +10,7 @@ export interface TaskGraph {
   readonly tasks: {
     tasks: Record<
       string,
-      { target: { project: string; target: string }; overrides: { __overrides_unparsed__?: string[] } }
+      { target: { project: string; target: string }; overrides: { __overrides_unparsed__: string[] } }
     >;
   };
 }

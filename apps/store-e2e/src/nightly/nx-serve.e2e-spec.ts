@@ -68,8 +68,8 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
   });
 
   it('starts no service if the first build fails', async () => {
-    const { graph, tasks: plan } = await taskGraph('serve frontend');
-    const inspect = ['--inspect=order-3', `--inspect-port=${await freePort()}`];
+    const inspect = `--inspect=order-3 --inspect-port=${await freePort()}`;
+    const { graph, tasks: plan } = await taskGraph(`serve frontend ${inspect}`);
     port = await findFreeBasePort();
     copyCheckout(copy, parts);
     writeFileSync(join(copy, '.env.local'), `PORT=${port}\n`);
@@ -79,8 +79,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     const env = { PATH: process.env['PATH'], CLUSTER_SECRET: 'a secret that only the tasks of nx serve have' };
     for (const { target, overrides } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
       const command = graph.nodes[target.project]?.data.targets[target.target]?.options?.command;
-      // The graph gives empty arguments to each task to which Nx does not forward those of the command line.
-      const args = overrides.__overrides_unparsed__ ?? inspect;
+      const args = overrides.__overrides_unparsed__;
       const task = spawn(`exec ${command} ${args.join(' ')}`, { cwd: copy, shell: true, env });
       for (const stream of [task.stdout, task.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
       tasks.push(task);
