@@ -19,7 +19,7 @@ process.on('SIGHUP', () => interrupts.hangUp());
 // Writing to stdout fails when Nx has exited or the terminal was closed.
 process.stdout.on('error', () => interrupts.hangUp());
 
-const commandId = process.env['NX_INVOCATION_ROOT_PID'];
+const commandId = process.env['NX_INVOCATION_ANCESTOR_PIDS'];
 const failure = commandId === undefined ? undefined : new TaskFailure(checkout, commandId, performance.timeOrigin);
 const stop = new AbortController();
 const stopped = pollUntil(() => failure?.isAnnounced() ?? false, interrupts.signal).then((hasFailed) => {

@@ -12,7 +12,7 @@ export const nxFailureExitCode = 143;
 export class TaskFailure {
   private readonly marker: string;
 
-  /** @param commandId - The process id of the Nx command. */
+  /** @param commandId - The process ids of the Nx command and of those that started it. */
   constructor(
     checkout: string,
     private readonly commandId: string,
