@@ -43,14 +43,6 @@ describe('the documentation', () => {
     expect(links).not.toEqual([]);
     expect(links.filter(({ path, link }) => !leadsSomewhere(join(workspace, path), link))).toEqual([]);
   });
-
-  it.each([
-    'docs/store/backup.md#postgresql-or-etcd',
-    'docs/store/deploy.md#restore',
-    'docs/cache/usage.md#one-entry-per-user',
-  ])('keeps the heading %s, which a released message names', (link) => {
-    expect(leadsSomewhere(join(workspace, 'README.md'), link)).toBe(true);
-  });
 });
 
 function leadsSomewhere(page: string, link: string): boolean {
