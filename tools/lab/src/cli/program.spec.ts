@@ -10,7 +10,7 @@ import { LabError } from '../lab-error.js';
 import { labProgram } from './program.js';
 
 /** Runs one command line against a fake lab that responds to every command with the same value. */
-async function run(args: readonly string[], result: unknown = {}, demoCode = 0) {
+async function run(args: readonly string[], result: unknown = {}, demoCode = 0, errors: string[] = []) {
   const sent: { dataDir: string; command: LabCommand }[] = [];
   const out: string[] = [];
   const started: unknown[] = [];
@@ -38,7 +38,8 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
     stderr: () => undefined,
     exitCode: (code) => (exitCode = code),
   });
-  for (const command of [program, ...program.commands]) command.configureOutput({ writeErr: () => undefined });
+  for (const command of [program, ...program.commands])
+    command.configureOutput({ writeErr: (text) => errors.push(text) });
   await program.parseAsync(['node', 'lab', ...args]);
   return { sent, started, out, exitCode };
 }
@@ -462,4 +463,20 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
       await expect(run(args)).rejects.toMatchObject({ name: 'CommanderError' });
     },
   );
+
+  it.each([
+    [['up', 'postgres://shop:hunter2@db/shop']],
+    [['up', 'postgres://shop@db/shop?password=hunter2']],
+    [['up', '--egnine=postgres://shop:hunter2@db/shop']],
+    [['up', '--port', 'postgres://shop:hunter2@db/shop']],
+    [['import', 'shop.toystore', 'etcd://root@etcd:2379', 'postgres://shop:hunter2@db/shop']],
+    [['postgres://shop:hunter2@db/shop']],
+  ])('omits the password when it names a misplaced URL: %j', async (args) => {
+    const errors: string[] = [];
+
+    await expect(run(args, {}, 0, errors)).rejects.toMatchObject({ name: 'CommanderError' });
+
+    expect(errors.join()).toContain('postgres://shop@db/shop');
+    expect(errors.join()).not.toContain('hunter2');
+  });
 });

@@ -10,6 +10,7 @@ import type { ExplainReport } from '../observation/explain-product.js';
 import { acceptsOrders, type StatusReport } from '../observation/status-report.js';
 import { parseSignal } from '../supervision/kill-signal.js';
 import type { HealReport } from '../store/local-store.js';
+import { redactEngine } from '../store/redact-engine.js';
 import type { NamedProcess } from '../supervision/supervisor.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 import { idleWaitMsDefault } from '../verification/verify-store.js';
@@ -65,6 +66,8 @@ export function labProgram(ports: ProgramPorts): Command {
   const program = new Command(programName)
     .description('Starts, supervises, kills, pauses and verifies the processes of a local toy store.')
     .showHelpAfterError(asTypedHere('(see: npm run lab -- --help)'))
+    // Commander repeats an argument that it rejects, and its errors may go to a service's log.
+    .configureOutput({ outputError: (text, write) => write(text.replaceAll(/\w+:\/\/\S*/g, redactEngine)) })
     .exitOverride()
     .hook('preAction', (_, command) => ports.onStore?.(command.opts<StoreOptions>()));
 
