@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { processStart } from '../supervision/process-start.js';
 import { filesIn, projectFolders, unlessRemoved } from './project-files.js';
 
 /** The file through which the Nx `watch` task notifies the `serve` tasks, in other processes, of a new build. */
@@ -8,14 +9,16 @@ const markerOf = (checkout: string): string => join(checkout, '.nx', 'last-build
 
 export function announceBuild(checkout: string): void {
   mkdirSync(dirname(markerOf(checkout)), { recursive: true });
-  writeFileSync(markerOf(checkout), randomUUID());
+  writeFileSync(markerOf(checkout), [randomUUID(), process.pid, processStart(process.pid)].join('\n'));
 }
 
-export function forgetBuild(checkout: string): void {
-  rmSync(markerOf(checkout), { force: true });
+/** Whether a `watch` task that is still running has built the services. An earlier task's build may be outdated. */
+export function isBuilt(checkout: string): boolean {
+  const [, pid, start] = lastBuild(checkout)?.split('\n') ?? [];
+  return start !== undefined && processStart(Number(pid)) === start;
 }
 
-/** A value that changes whenever a build has succeeded. It is undefined until the `watch` task's first success. */
+/** A value that changes whenever a build has succeeded. */
 export function lastBuild(checkout: string): string | undefined {
   return unlessRemoved(() => readFileSync(markerOf(checkout), 'utf8'));
 }

@@ -8,7 +8,7 @@ import { recordStart } from '../store/record-start.js';
 import { Housekeeping } from '../supervision/housekeeping.js';
 import { isPortFree } from '../topology/free-ports.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
-import { lastBuild } from './build-output.js';
+import { isBuilt } from './build-output.js';
 import { inspectFlags, type InspectOptions } from './inspect-options.js';
 import { unloadNxSettings } from './nx-environment.js';
 import { servedApps } from './project-files.js';
@@ -23,7 +23,7 @@ const storeKinds: readonly string[] = ['frontend', 'catalog', 'order'] satisfies
 /** Runs the service or the process of the store that is named `target`, until the task is stopped. */
 export async function serve(target: string, context: ServeContext, inspect?: InspectOptions): Promise<void> {
   const { checkout, log, signal } = context;
-  if (!(await pollUntil(() => lastBuild(checkout) !== undefined, signal))) return;
+  if (!(await pollUntil(() => isBuilt(checkout), signal))) return;
   unloadNxSettings(checkout, process.env);
   const otherApps = servedApps(checkout).filter((app) => !storeKinds.includes(app));
   if (otherApps.includes(target)) {

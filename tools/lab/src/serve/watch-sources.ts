@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { announceBuild, forgetBuild } from './build-output.js';
+import { announceBuild } from './build-output.js';
 import { filesIn, projectFolders, servedApps, unlessRemoved } from './project-files.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
 
@@ -27,7 +27,6 @@ export async function watchSources({ checkout, log, signal }: ServeContext): Pro
       log('The build is up to date. Watching for file changes.');
     } else if (!signal.aborted) log('The build failed, so no service was started. Watching for file changes.');
   }
-  forgetBuild(checkout);
 }
 
 /** For each project, a text that changes when one of its source files is written, replaced, added or removed. */
