@@ -274,6 +274,7 @@ export interface RetentionOptions {
   readonly ttlMs?: number | undefined;
   readonly negativeTtlMs?: number | undefined;
   readonly staleWhileRevalidateMs?: number | undefined;
+  /** With `wrap`, this period applies only to the errors for which the option `mayHide` returns true. */
   readonly staleIfErrorMs?: number | undefined;
   readonly scope?: EntryScope | undefined;
 }
