@@ -121,7 +121,9 @@ export class KeyBlock {
       if (slot === 0) return found;
       const offset = slot & offsetMask;
       if (slot >>> offsetBits !== hash >>> offsetBits) continue;
-      if (packed.compare(this.fields.bytes, offset, offset + packed.length) === 0) found = Math.max(found ?? 0, offset);
+      // The sought key may be longer than the rest of the block, where `subarray` stops.
+      const stored = this.fields.bytes.subarray(offset, offset + packed.length);
+      if (packed.equals(stored)) found = Math.max(found ?? 0, offset);
     }
   }
 

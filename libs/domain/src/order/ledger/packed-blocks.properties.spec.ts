@@ -159,6 +159,36 @@ describe.each<[string, Format<unknown>]>(Object.entries({ keys, orders, notes, t
 );
 
 describe('KeyBlock', () => {
+  it.each<[string, (block: KeyBlock) => KeyBlock]>([
+    ['growing', (block) => block],
+    [
+      'finished',
+      (block) => {
+        block.finish();
+        return block;
+      },
+    ],
+    ['restored', (block) => KeyBlock.from(Buffer.from(block.written()))],
+  ])('tells keys of any length apart although their hashes are equal, in a %s block', async (_, prepare) => {
+    const records = fc.uniqueArray(keys.item, { minLength: 1, maxLength: 4, selector: ({ key }) => key });
+    await fc.assert(
+      fc.property(records, fc.string({ maxLength: 255, size: 'max' }), (written, other) => {
+        const growing = KeyBlock.empty(0);
+        for (const record of written) growing.append(record);
+        const block = prepare(growing);
+
+        for (const record of written) {
+          const { key } = record;
+          const { hash } = soughtKey(key);
+          const absent = [`"${key}"`, key.slice(1), other].filter((each) => !written.some(({ key }) => key === each));
+
+          for (const each of absent) expect(block.find({ ...soughtKey(each), hash })).toBeUndefined();
+          expect(block.read(block.find(soughtKey(key)) as number).record).toEqual(record);
+        }
+      }),
+    );
+  });
+
   it('rejects a block with more records than its hash table has slots', () => {
     const fields = new PackedFields(Buffer.alloc(2 ** 20));
     fields.offset = KeyBlock.start;
