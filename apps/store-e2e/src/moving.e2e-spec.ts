@@ -77,6 +77,7 @@ describe('a store that is exported and imported', () => {
     ['eb51999', 'export-6.toystore', 'data-15.json', undefined],
     ['ecfd655', 'export-7.toystore', 'data-16.json', '2027-01-04T12:50:00Z'],
     ['07f41ca', 'export-8.toystore', 'data-17.json', '2027-01-05T05:03:00Z'],
+    ['5dda80c', 'export-9.toystore', 'data-18.json', '2027-01-08T19:48:00Z'],
   ])(
     'has the orders, idempotency keys and stock of the data folder that release %s exported',
     async (release, exported, verified, time) => {

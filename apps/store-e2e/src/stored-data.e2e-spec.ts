@@ -49,6 +49,7 @@ const formats = [
   { format: 15, about: 'written by release eb51999, without the times of orders', key: 'stored-0' },
   { format: 16, about: 'written by release ecfd655, with the times of orders', key: 'stored-0' },
   { format: 17, about: 'written by release 07f41ca', key: 'stored-0' },
+  { format: 18, about: 'written by release 5dda80c', key: 'stored-0' },
 ];
 
 describe('a data folder that an earlier release has written', () => {

@@ -24,7 +24,7 @@ import { postgres } from '@quorumkit/leader/postgres';
 import { freePort } from '@quorumkit/leader/testing';
 import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from './store-under-test.js';
-import { type DumpedRelease, restoreReleasedDatabase } from './stored-postgres.js';
+import { type DumpedRelease, psql, restoreReleasedDatabase } from './stored-postgres.js';
 
 @Injectable()
 class Jobs {
@@ -318,26 +318,51 @@ for (const [place, isInstalled, open, due] of storagesWithFinishedRun) {
 }
 
 const storagesWithFutureRun = [
-  ['in a folder', true, () => folderFrom('jobs-10.tar.gz'), 1799125413168],
-  ['on PostgreSQL', hasPostgres, () => releasedDatabase('07f41ca'), 1799125427756],
+  ['07f41ca', 'in a folder', true, () => folderFrom('jobs-10.tar.gz'), 1799125413168, []],
+  ['07f41ca', 'on PostgreSQL', hasPostgres, () => releasedDatabase('07f41ca'), 1799125427756, []],
+  ['5dda80c', 'in a folder', true, () => folderFrom('jobs-11.tar.gz'), 1799437827475, []],
+  ['5dda80c', 'on PostgreSQL', hasPostgres, () => releasedDatabase('5dda80c'), 1799437846576, [{ to: 2 }]],
 ] as const;
 
-for (const [place, isInstalled, open, dueMs] of storagesWithFutureRun) {
-  (isInstalled ? describe : describe.skip)(`the runs that the earlier release 07f41ca has stored ${place}`, () => {
+for (const [release, place, isInstalled, open, dueMs, inInbox] of storagesWithFutureRun) {
+  (isInstalled ? describe : describe.skip)(`the runs that the earlier release ${release} has stored ${place}`, () => {
     it('keep the finished run in the history', async () => {
-      const clock = new ClockAfterStoring('2027-01-05T05:10:00Z');
+      const clock = new ClockAfterStoring(new Date(dueMs + 300_000).toISOString());
       const jobs = (await lead({ ...(await open()), clock }, Mails)).get(LeaderJobs);
 
       expect(await jobs.history('mail', { id: 'first' })).toMatchObject([{ dueAt: new Date(dueMs), outcome: 'done' }]);
     }, 120_000);
 
-    it('start the future run with its data when it is due', async () => {
+    it('start each future run with its data when it is due', async () => {
       const clock = new ClockAfterStoring('2099-01-01T00:00:00Z');
       const { sent } = (await lead({ ...(await open()), clock }, Mails)).get(Mails);
 
-      await until('a run has run', () => Promise.resolve(sent.length > 0));
+      await until('the runs have run', () => Promise.resolve(sent.length > inInbox.length));
 
-      expect(sent).toEqual([{ to: 1 }]);
+      expect(new Set(sent)).toEqual(new Set([{ to: 1 }, ...inInbox]));
     }, 120_000);
   });
 }
+
+(hasPostgres ? describe : describe.skip)('a request that the earlier release 5dda80c has left in the inbox', () => {
+  it('leaves the inbox, runs when it is due, and does not run again after a restart', async () => {
+    const dueAt = new Date('2098-01-01T00:00:00Z');
+    const storage = { ...(await releasedDatabase('5dda80c')), clock: new ClockAfterStoring(dueAt.toISOString()) };
+    const first = await lead(storage, Mails);
+    const { sent } = first.get(Mails);
+    const history = () => first.get(LeaderJobs).history('mail');
+    await until('the run is recorded', async () =>
+      (await history()).some(({ id, outcome }) => id === 'committed' && outcome === 'done'),
+    );
+    await first.close();
+
+    const second = await lead(storage, Mails);
+    const [jobs, { sent: sentAfterRestart }] = [second.get(LeaderJobs), second.get(Mails)];
+    await jobs.schedule('mail', { id: 'next', at: dueAt, data: 'next' });
+    await until('the next run has run', () => Promise.resolve(sentAfterRestart.includes('next')));
+
+    expect([sent, sentAfterRestart]).toEqual([[{ to: 2 }], ['next']]);
+    expect(await jobs.history('mail', { id: 'committed' })).toMatchObject([{ dueAt, outcome: 'done', attempt: 1 }]);
+    expect(psql(server as TestServer, 'select count(*) from quorumkit.quorumkit_inbox')).toBe('0');
+  }, 120_000);
+});

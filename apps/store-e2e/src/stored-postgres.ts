@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { TestServer } from '@toystore/harness';
 
-/** Runs SQL with `psql`, and throws at the first error. */
-export function psql({ url }: TestServer, sql: string | Buffer): void {
-  execFileSync('psql', ['--no-psqlrc', '--quiet', '--set=ON_ERROR_STOP=1', url], { input: sql });
+/** Runs SQL with `psql`, and returns the rows as text. Throws at the first error. */
+export function psql({ url }: TestServer, sql: string | Buffer): string {
+  const options = ['--no-psqlrc', '--quiet', '--tuples-only', '--set=ON_ERROR_STOP=1'];
+  return execFileSync('psql', [...options, url], { input: sql, encoding: 'utf8' }).trim();
 }
 
 const dumps = {
@@ -18,9 +19,12 @@ const dumps = {
   eb51999: 'postgres-7.sql.gz',
   ecfd655: 'postgres-8.sql.gz',
   '07f41ca': 'postgres-9.sql.gz',
+  '5dda80c': 'postgres-10.sql.gz',
 };
 
 export type DumpedRelease = keyof typeof dumps;
+
+export const dumpedReleases = Object.keys(dumps) as readonly DumpedRelease[];
 
 /**
  * Restores a database that a release wrote. It contains the table `toys` with the cache's trigger, and a group.

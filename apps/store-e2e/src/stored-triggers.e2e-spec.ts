@@ -7,7 +7,7 @@ import { followPostgres } from '@quorumkit/cache/postgres';
 import pg from 'pg';
 import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { until } from './store-under-test.js';
-import { psql, restoreReleasedDatabase } from './stored-postgres.js';
+import { dumpedReleases, psql, restoreReleasedDatabase } from './stored-postgres.js';
 
 let server: TestServer | undefined;
 let pool: pg.Pool | undefined;
@@ -32,7 +32,7 @@ afterEach(async () => {
 });
 
 (hasPostgres ? describe : describe.skip)('the PostgreSQL trigger that an earlier release has installed', () => {
-  it.each(['f488cf2', 'aecdfe7', '90fe840', 'ff3c7a8', '261264a', '4c524f4', 'eb51999', 'ecfd655', '07f41ca'] as const)(
+  it.each(dumpedReleases)(
     'invalidates the current release’s cache entries without being reinstalled: %s',
     async (release) => {
       server = await startPostgres();

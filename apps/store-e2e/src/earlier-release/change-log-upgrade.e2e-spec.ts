@@ -45,13 +45,13 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
       server = await startPostgres({ settings: ['fsync=off'] });
       pool = new pg.Pool({ connectionString: server.url });
     }, 60_000);
-    beforeEach(() =>
+    beforeEach(() => {
       psql(
         server,
         `set client_min_messages = warning; ${current.uninstallSql()}
       drop table if exists toys; create table toys as select 1 as price`,
-      ),
-    );
+      );
+    });
     afterEach(async () => {
       for (const app of apps.splice(0).reverse()) await app.close();
     });
