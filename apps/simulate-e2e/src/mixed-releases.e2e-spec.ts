@@ -11,15 +11,14 @@ import { World } from '@toystore/simulate/world/world';
 
 const folder = mkdtempSync(join(tmpdir(), 'toystore-release-'));
 let oldRelease: Release;
-let oldBridge: (cache: Application['cache']) => { set(key: string, value: number): Promise<unknown> };
 
 beforeAll(async () => void (oldRelease = await installOldRelease()));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe.each(['old old old', 'old old new', 'old new new', 'new old old', 'new new old'])(
-  'instances of release 0.10.0 and of this release (%s, the first leads)',
+  'instances of release 0.11.0 and of this release (%s, the first leads)',
   (releases) => {
-    it('have no stale value after mutate on any of them, or after a set on 0.10.0', async () => {
+    it('have no stale value after mutate on any of them', async () => {
       expect(await staleReads(releases)).toEqual([]);
     });
   },
@@ -43,18 +42,15 @@ async function staleReads(releases: string): Promise<string[]> {
   await world.runUntil(10_000);
 
   const stale: string[] = [];
-  for (const [writer, release] of releases.split(' ').entries())
-    for (const write of release === 'old' ? ['mutate', 'set'] : ['mutate'])
-      for (const earlierReaders of ['0', '1', '2', '012', '120', '201']) {
-        let quantity = 1;
-        const key = `stock/${write} on ${writer} after reads on ${earlierReaders}`;
-        const read = (reader: string) => on(reader, ({ cache }) => cache.wrap(key, () => quantity));
-        for (const reader of earlierReaders) await read(reader);
-        await on(String(writer), ({ cache }) =>
-          write === 'set' ? oldBridge(cache).set(key, ++quantity) : cache.mutate(key, () => ++quantity),
-        );
-        for (const reader of '012') if ((await read(reader)) !== quantity) stale.push(key);
-      }
+  for (const writer of '012')
+    for (const earlierReaders of ['0', '1', '2', '012', '120', '201']) {
+      let quantity = 1;
+      const key = `stock/mutate on ${writer} after reads on ${earlierReaders}`;
+      const read = (reader: string) => on(reader, ({ cache }) => cache.wrap(key, () => quantity));
+      for (const reader of earlierReaders) await read(reader);
+      await on(writer, ({ cache }) => cache.mutate(key, () => ++quantity));
+      for (const reader of '012') if ((await read(reader)) !== quantity) stale.push(key);
+    }
   fleet.stop();
   return stale;
 }
@@ -63,10 +59,9 @@ async function staleReads(releases: string): Promise<string[]> {
 async function installOldRelease(): Promise<Release> {
   const release = join(folder, 'release');
   mkdirSync(release);
-  execFileSync('tar', ['-xzf', inWorkspace('apps/store-e2e/fixtures/release-12.tar.gz'), '-C', release]);
+  execFileSync('tar', ['-xzf', inWorkspace('apps/store-e2e/fixtures/release-13.tar.gz'), '-C', release]);
   symlinkSync(inWorkspace('node_modules'), join(folder, 'node_modules'));
   const load = (file: string) => import(pathToFileURL(join(release, 'node_modules/@quorumkit/cache/dist', file)).href);
-  oldBridge = (await load('cache-manager/index.js')).createCoherentKeyv;
   const { CacheInstance } = await load('instances/cache-instance.js');
   const { parseInstanceOptions } = await load('instances/instance-options.js');
   const { isCall } = await load('instances/messages.js');
@@ -76,13 +71,13 @@ async function installOldRelease(): Promise<Release> {
   const { CoherentCache } = await load('serving/coherent-cache.service.js');
   const { parseCacheOptions } = await load('serving/parse-cache-options.js');
   return (group, scheduler, options) => {
-    const store = createStore(parseCacheOptions({ metrics: false }), scheduler);
+    const store = createStore(parseCacheOptions({ instances: 'one', metrics: false }), scheduler);
     const instance = new CacheInstance(store, group, parseInstanceOptions(options), scheduler);
     const cache = new CoherentCache(createRuntime(store, { mode: instancesMode(instance), instances: instance }));
     const handleCall = instance.handleCall.bind(instance);
     // The release's transport, which the simulation replaces, rejects a call that fails this check.
     instance.handleCall = (term: number, call: unknown) => {
-      if (!isCall(JSON.parse(JSON.stringify(call)))) throw new Error(`0.10.0 rejects ${JSON.stringify(call)}`);
+      if (!isCall(JSON.parse(JSON.stringify(call)))) throw new Error(`0.11.0 rejects ${JSON.stringify(call)}`);
       return handleCall(term, call);
     };
     instance.start();

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type LocalStore, startStore } from '@toystore/lab';
@@ -12,6 +13,8 @@ import { labMain } from './lab-up.js';
 import { until } from './store-under-test.js';
 
 const euroShop = { CURRENCY: 'EUR', RESTOCK: 'off' };
+/** What the lab of release 07f41ca writes to `last-settings.json` for that shop. */
+const euroRecord = '{"isRestocking":false,"currency":"EUR"}';
 const quickly = { RESTOCK_INTERVAL_MS: '10' };
 
 let folder: string;
@@ -27,6 +30,15 @@ afterEach(async () => {
 async function start(dataDir: string, env: Record<string, string> = {}): Promise<LocalStore> {
   await store?.stop();
   return (store = await startStore({ dataDir, env: { ...quickly, ...env } }));
+}
+
+/** Unpacks `fixtures/data-NAME.tar.gz`, and returns the data folder. */
+async function unpack(name: string): Promise<string> {
+  const dataDir = join(folder, name);
+  const archive = fileURLToPath(new URL(`../fixtures/data-${name}.tar.gz`, import.meta.url));
+  await mkdir(dataDir);
+  await promisify(execFile)('tar', ['-xzf', archive, '-C', dataDir]);
+  return dataDir;
 }
 
 const lab = (args: string[], env: Record<string, string> = {}) =>
@@ -98,40 +110,45 @@ describe('a shop in euros without restocking', () => {
   }, 600_000);
 });
 
-describe('a shop that has changed its settings during a rollback', () => {
-  it('keeps the changed ones after the next upgrade', async () => {
-    const dataDir = join(folder, 'shop');
-    const earlier = await EarlierRelease.install(previousRelease, ['catalog']);
-    try {
-      await start(dataDir, { CURRENCY: 'GBP', RESTOCK: 'on' });
-      await sellOut(await start(dataDir, { ...earlier.env, ...euroShop }));
-      await writeFile(join(dataDir, 'last-settings.json'), '{"isRestocking":false,"currency":"EUR"}');
+describe('a sold-out shop in euros without restocking, whose data is from release 07f41ca, which stores no settings', () => {
+  it.each([
+    ['its variables', euroShop, false],
+    ['the lab’s record', {}, true],
+  ])(
+    'takes both settings from %s at the first start, and needs neither afterwards',
+    async (_, env, hasRecord) => {
+      const dataDir = await unpack('unstored-settings');
+      const record = join(dataDir, 'last-settings.json');
+      if (hasRecord) await writeFile(record, euroRecord);
+
+      await (await start(dataDir, env)).stop();
+      await rm(record, { force: true });
 
       expect(await shown(await start(dataDir))).toEqual({ currency: 'EUR', quantity: 0 });
-    } finally {
-      await earlier.remove();
-    }
+    },
+    300_000,
+  );
+});
+
+describe('a shop in pounds with restocking, which has changed both settings during a rollback to release 07f41ca', () => {
+  it('keeps the changed ones after the next upgrade', async () => {
+    const dataDir = await unpack('rolled-back');
+    await writeFile(join(dataDir, 'last-settings.json'), euroRecord);
+
+    expect(await shown(await start(dataDir))).toEqual({ currency: 'EUR', quantity: 0 });
   }, 300_000);
 });
 
 describe('a shop in euros without restocking, after a rollback on an export of this release', () => {
-  it('keeps both settings only while its variables are set', async () => {
+  it('keeps both settings without its variables', async () => {
     const [file, restored] = [join(folder, 'shop.toystore'), join(folder, 'restored')];
     await sellOut(await start(join(folder, 'shop'), euroShop));
     await store?.export(file);
     await lab(['import', file, '--data-dir', restored]);
+    await rm(join(restored, 'last-settings.json'));
     const earlier = await EarlierRelease.install(previousRelease, allProcesses);
     try {
-      expect(await shown(await start(restored, { ...earlier.env, ...euroShop }))).toEqual({
-        currency: 'EUR',
-        quantity: 0,
-      });
-
-      await rm(join(restored, 'last-settings.json'));
-      const running = await start(restored, earlier.env);
-
-      await until('the toy is restocked', async () => (await read(running, '/products/tux'))?.quantity === 100);
-      expect(await shown(running)).toMatchObject({ currency: 'USD' });
+      expect(await shown(await start(restored, earlier.env))).toEqual({ currency: 'EUR', quantity: 0 });
     } finally {
       await store?.stop();
       await earlier.remove();

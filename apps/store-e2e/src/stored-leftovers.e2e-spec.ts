@@ -22,7 +22,7 @@ afterEach(async () => {
   await rm(dataDir, { recursive: true, force: true });
 }, 60_000);
 
-/** Starts a store on the data folder in `fixtures/data-NAME.tar.gz`, whose processes were all killed. */
+/** Starts a store on the data folder in `fixtures/data-NAME.tar.gz`. */
 async function open(name: string): Promise<void> {
   dataDir = await mkdtemp(join(tmpdir(), `toystore-${name}-`));
   const archive = fileURLToPath(new URL(`../fixtures/data-${name}.tar.gz`, import.meta.url));
@@ -111,5 +111,20 @@ describe('a data folder that was rolled back to release eb51999, which has dropp
     expect(times).toEqual([undefined, undefined, expect.stringMatching(/:00Z$/)]);
     await until('the file has times again', async () => /^3002,tux,1,.*,\d{4}-.*$/m.test(await csvOf('order-1')));
     expect(await readdir(join(dataDir, 'order-1'))).toContainEqual(expect.stringMatching(/^orders-.*\.csv$/));
+  }, 240_000);
+});
+
+describe('a data folder that was rolled back to release 07f41ca, which has no Max-Cost', () => {
+  it('replays the refusals from before the rollback, whose retries that release has not sold', async () => {
+    await open('rolled-back');
+
+    for (const key of ['refused', 'last'])
+      expect(await shop.placeOrder({ key, name: 'fox', quantity: 3, deadlineMs })).toMatchObject({
+        kind: 'price_too_high',
+      });
+
+    expect(await place('after', 'fox', 3)).toMatchObject({ orderNumber: 1, replayed: true });
+    expect(await shop.product('fox')).toMatchObject({ product: { quantity: 94 } });
+    await expectValid(3);
   }, 240_000);
 });

@@ -12,10 +12,10 @@ const preload = fileURLToPath(new URL('select-release.cjs', import.meta.url));
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
 /**
- * The N in `fixtures/release-N.tar.gz` of the previous release (commit 07f41ca), whose processes run alongside the
+ * The N in `fixtures/release-N.tar.gz` of the previous release (commit 5dda80c), whose processes run alongside the
  * tested ones during a rolling upgrade.
  */
-export const previousRelease = 12;
+export const previousRelease = 13;
 
 /** An installation of an earlier release, which selected processes run until they are upgraded. */
 export class EarlierRelease {

@@ -53,16 +53,13 @@ for (const [place, isInstalled, startServer] of engines) {
 
       it('is upgraded member by member without a secret, and a later LEADER_SECRET closes its routes', async () => {
         server = await startServer?.();
-        group = await UpgradedGroup.start(previousRelease, server?.url, { AUTH: 'unset', LEADER_SECRET: '' });
+        group = await UpgradedGroup.start(previousRelease, server?.url, { AUTH: 'optional', LEADER_SECRET: '' });
         await group.progress();
         const { members } = group;
         const statusOf = async ({ transport }: Member, headers = {}): Promise<number> =>
           (await transport.request({ method: 'GET', path: '/leader/log', headers, deadlineMs: 30_000 })).status;
 
-        for (const member of members) {
-          member.env['AUTH'] = 'optional';
-          await group.replace(member, 'tested');
-        }
+        for (const member of members) await group.replace(member, 'tested');
         for (const member of members) {
           member.env['LEADER_SECRET'] = groupSecret;
           await member.end('SIGTERM');

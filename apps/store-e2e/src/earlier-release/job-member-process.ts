@@ -59,9 +59,7 @@ class JobsController {
 
   /** On `member-1`, this job runs until it is aborted. On the other members, it finishes immediately. */
   @LeaderCron(never, { name: 'report', retries: 100, retryDelayMs: 0 })
-  async report(...given: [JobRun] | [unknown, AbortSignal]): Promise<void> {
-    // This file also runs on releases up to 0.10.0, which pass the signal as the second argument.
-    const signal = given.length === 1 ? given[0].signal : given[1];
+  async report({ signal }: JobRun): Promise<void> {
     if (NODE_ID === 'member-1') await once(signal, 'abort');
     signal.throwIfAborted();
   }

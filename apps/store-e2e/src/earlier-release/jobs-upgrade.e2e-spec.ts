@@ -98,27 +98,31 @@ for (const [place, isInstalled, startServer] of engines) {
 }
 
 (hasPostgres ? describe : describe.skip)('the job request of a transaction', () => {
-  it('reaches the previous release while an upgraded member runs, and otherwise waits for the next upgrade', async () => {
+  it('reaches a leader of either release from the other, also if it commits after its writer was replaced', async () => {
     server = await startPostgres();
     const [upgraded, , old] = await startGroup(server);
     await replace(upgraded, 'upgrade');
-    const statementOf = async (id: string) => JSON.parse(await sendUnder(old, upgraded, `/statement/${id}`));
-    const [early, late] = [await statementOf('early'), await statementOf('late')];
+    const statementOf = async (writer: Member, id: string) =>
+      JSON.parse(await sendUnder(old, writer, `/statement/${id}`));
+    const [fromOld, fromNew, late] = [
+      await statementOf(old, 'from-old'),
+      await statementOf(upgraded, 'from-new'),
+      await statementOf(upgraded, 'late'),
+    ];
     const client = new pg.Client(server.url);
-    const waiting = async () => (await client.query('SELECT FROM quorumkit.quorumkit_inbox')).rowCount;
     await client.connect();
     try {
-      await client.query(early);
-      await until('the inbox is empty', async () => (await waiting()) === 0);
+      await client.query(fromNew);
+      await sendUnder(old, old, '/jobs/all/list', /"id":"from-new"/);
+      await runsTheJob(upgraded);
+      await client.query(fromOld);
+      await sendUnder(upgraded, upgraded, '/jobs/all/list', /"id":"from-old"/);
       await replace(upgraded, 'goBack');
       await client.query(late);
-      // A member that reads the inbox empties it before it stores a later request.
-      await sendUnder(old, upgraded, '/schedule/plain');
-
-      expect([await schedulesUnder(old), await waiting()]).toEqual([['early', 'plain'], 1]);
-
-      await replace(upgraded, 'upgrade');
       await sendUnder(old, old, '/jobs/all/list', /"id":"late"/);
+
+      expect(await schedulesUnder(old)).toEqual(['from-new', 'from-old', 'late']);
+      expect((await client.query('SELECT FROM quorumkit.quorumkit_inbox')).rowCount).toBe(0);
     } finally {
       await client.end();
     }

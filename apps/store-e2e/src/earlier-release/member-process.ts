@@ -124,8 +124,6 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
 }
 
 function authOf({ AUTH }: NodeJS.ProcessEnv): Pick<GroupSettings, 'auth'> {
-  if (AUTH === 'unset') return {};
-  // This is the upgrade step for a group without a secret.
   if (AUTH === 'optional') return { auth: process.env['LEADER_SECRET'] ? undefined : 'none' };
   return { auth: sharedSecret(groupSecret) };
 }

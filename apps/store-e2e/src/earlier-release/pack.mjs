@@ -1,5 +1,5 @@
 // Packs a built checkout as the previous release for the upgrade tests, without the files that no process loads:
-// `node apps/store-e2e/src/earlier-release/pack.mjs 12 [checkout]` writes `fixtures/release-12.tar.gz`.
+// `node apps/store-e2e/src/earlier-release/pack.mjs 13 [checkout]` writes `fixtures/release-13.tar.gz`.
 // The default is this checkout.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,8 +15,9 @@ const packages = {
   'node_modules/@quorumkit': ['cache', 'leader', 'raft'],
   'node_modules/@toystore': ['cluster', 'contracts', 'demo', 'domain', 'service', 'toy-list'],
 };
-const isLoaded = (file) =>
-  /^dist\/.*\.js$|^src\/.*\.(?:html|css|svg)$/.test(file) && !/^dist\/(?:cjs|spec|trials)\/|\/testing\//.test(file);
+// `@quorumkit/leader/internal` exports a class from `log-store/testing`, so every process loads that folder.
+const forTests = /^dist\/(?:cjs|spec|trials)\/|(?<!log-store)\/testing\//;
+const isLoaded = (file) => /^dist\/.*\.js$|^src\/.*\.(?:html|css|svg)$/.test(file) && !forTests.test(file);
 
 const folder = mkdtempSync(join(tmpdir(), 'release-'));
 for (const [group, names] of Object.entries(packages)) {

@@ -19,7 +19,7 @@ export interface ShopRequest {
   user?: object;
 }
 
-/** Declares that a method with `@Req()` reads only what its key has. 0.10.0 ignores this option. */
+/** Declares that a method with `@Req()` reads only what its key has. */
 export const onlyKeyInputs: CachedOptions = { inputs: () => [] };
 
 export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers' | 'controllers'> {
