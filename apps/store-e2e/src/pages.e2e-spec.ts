@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { Balancer } from './balancer.js';
 import { hasBrowser, launchBrowser } from './browser.js';
 import { pointerAt } from './pointer.js';
-import { metStall } from './stalls.js';
+import { ShopTab } from './shop-tab.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from './store-under-test.js';
 
 /** The timeout is long enough that only a broken store triggers it, not a slow machine. */
@@ -35,7 +35,6 @@ const timeoutMs = 60_000;
     const toy = page.getByRole('listitem').filter({ hasText: 'tux' });
     await toy.getByText('100').first().waitFor();
 
-    const boughtAtMs = performance.now();
     await toy.getByRole('spinbutton').fill('2');
     await toy.getByText('€25.99').waitFor();
     const note = toy.getByLabel('Note (optional)');
@@ -50,16 +49,19 @@ const timeoutMs = 60_000;
     await note.pressSequentially('Bo');
     expect(await toy.innerText()).not.toContain('Anyone can read');
     await toy.getByRole('button', { name: /buy/i }).click();
+    const shop = new ShopTab(page);
+    expect(await shop.confirmation()).toEqual({
+      Toy: 'tux',
+      Quantity: '2',
+      Note: '<b>for Ada</b>\nBo',
+      Total: '€51.98',
+    });
+    expect(shop.sent).toEqual([]);
 
-    // If the test machine stalled and the order timed out, retry it as a shopper would.
-    const placed = page.getByText(/order (number )?#?0\b/i).first();
-    const again = toy.getByRole('button', { name: /again/ });
-    await placed.or(again).first().waitFor();
-    while (!(await placed.isVisible())) {
-      expect(metStall(boughtAtMs)).toBe(true);
-      await again.click();
-      await placed.or(again).first().waitFor();
-    }
+    await shop.confirm();
+
+    await shop.outcome('Order 0 is placed: 2 × tux for €51.98.');
+    await shop.closeDialog();
     await toy.getByText('98').first().waitFor();
     expect([await shownParts(), await note.inputValue()]).toEqual([[true, false], '']);
     await page.locator('#orders').getByText('2 × tux for €51.98').waitFor();
@@ -67,8 +69,7 @@ const timeoutMs = 60_000;
     await page.getByRole('button', { name: 'Look up' }).click();
     await page.getByText('Order 0: 2 × tux for €51.98.').waitFor();
     // Unlike `textContent`, `innerText` has only the line breaks that are rendered.
-    for (const shown of [toy.getByRole('status'), page.locator('#orders')])
-      expect(await shown.innerText()).toContain('“<b>for Ada</b>\nBo”');
+    expect(await page.locator('#orders').innerText()).toContain('“<b>for Ada</b>\nBo”');
     expect(failures).toEqual([]);
     await page.close();
   }, 300_000);
@@ -79,17 +80,18 @@ const timeoutMs = 60_000;
     await page.route('**/orders?*', (route) => (sentCount++, route.fulfill({ json: { data: { order_number: 7 } } })));
     await page.route('**/orders/7?*', (route) => route.fulfill({ json: { data: { name: 'fox', quantity: 1 } } }));
     await page.goto(sut.store.url);
+    const shop = new ShopTab(page);
     const orders = page.locator('#orders li');
-    const click = await pointerAt(page.locator('[data-name="fox"] .buy'));
+    await shop.buy('fox').press('Enter');
+    await shop.placeOrder.and(page.locator(':enabled')).waitFor();
+    const click = await pointerAt(shop.placeOrder);
 
     await click({ atMs: 0 });
-    await orders.waitFor();
     await click({ atMs: 120, clickCount: 2 });
-    // An order begins with a request for the currency, so a second one would be sent before this ends.
-    await page.evaluate(`fetch('store').then(() => fetch('products/fox')).then(({ status }) => status)`);
+    await shop.outcome('is placed:');
     expect(sentCount).toBe(1);
-    await click({ atMs: 1000 });
-    await orders.nth(1).waitFor();
+    await shop.closeDialog();
+    await shop.purchase('fox');
     await page.reload();
 
     await orders.nth(1).waitFor();
@@ -162,7 +164,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('the shop sends a checked box without a value as true, and other added inputs as text', async () => {
+  it('the shop confirms and sends a checked box without a value as true, and other added inputs as text', async () => {
     const page = await openPage();
     await page.route('**/orders?*', (route) => route.fulfill({ json: { data: { order_number: 7 } } }));
     await page.goto(sut.store.url);
@@ -175,7 +177,10 @@ const timeoutMs = 60_000;
       `document.querySelector('[data-name="fox"] form').insertAdjacentHTML('afterbegin', ${JSON.stringify(inputs)})`,
     );
 
-    const [request] = await Promise.all([page.waitForRequest('**/orders?*'), buy.click()]);
+    const shop = new ShopTab(page);
+    await buy.click();
+    expect(await shop.confirmation()).toMatchObject({ Gift: 'Yes', Colour: 'on', Size: 'on', Age: '3' });
+    const [request] = await Promise.all([page.waitForRequest('**/orders?*'), shop.confirm()]);
 
     expect(request.postDataJSON()).toEqual({
       name: 'fox',

@@ -2,18 +2,20 @@ import { randomUUID } from 'node:crypto';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { type StoreUnderTest, until } from './store-under-test.js';
 
-/** Counts the forms that the page submits, so that a test need not wait to know that a press started no order. */
-const countSubmits = `window.submits = 0; addEventListener('submit', () => submits++)`;
-
 /** One tab with the storefront. */
 export class ShopTab {
-  /** The `Max-Cost` and the `Idempotency-Key` of each order that the tab has sent. */
-  readonly sent: { readonly maxCost: string | undefined; readonly key: string | undefined }[] = [];
+  /** Each order request that the tab has sent. */
+  readonly sent: { readonly maxCost: string | undefined; readonly key: string | undefined; readonly body: unknown }[] =
+    [];
+  readonly dialog: Locator;
+  readonly placeOrder: Locator;
 
-  private constructor(readonly page: Page) {
+  constructor(readonly page: Page) {
+    this.dialog = page.getByRole('dialog');
+    this.placeOrder = this.button('Place order');
     page.on('request', (request) => {
       const { 'max-cost': maxCost, 'idempotency-key': key } = request.headers();
-      if (request.method() === 'POST') this.sent.push({ maxCost, key });
+      if (request.method() === 'POST') this.sent.push({ maxCost, key, body: request.postDataJSON() });
     });
   }
 
@@ -25,7 +27,6 @@ export class ShopTab {
   ): Promise<ShopTab> {
     const tab = new ShopTab(await context.newPage());
     tab.page.setDefaultTimeout(60_000);
-    await tab.page.addInitScript(countSubmits);
     await prepare?.(tab.page);
     await tab.page.goto(url);
     await tab.page.locator('.buy').first().waitFor();
@@ -40,17 +41,67 @@ export class ShopTab {
     return this.card(name).locator('.buy');
   }
 
-  /** A button of the notices above the toys. */
-  noticeButton(name: string): Locator {
-    return this.page.locator('#unconfirmed').getByRole('button', { name });
+  /** A button of the dialog. */
+  button(name: string): Locator {
+    return this.dialog.getByRole('button', { name, exact: true });
   }
 
-  submits(): Promise<number> {
-    return this.page.evaluate<number>('submits');
+  /** The button of an unconfirmed order under "Your orders". */
+  get placeIfMissing(): Locator {
+    return this.page.locator('#orders').getByRole('button', { name: 'Place it if it is missing' });
   }
 
+  /** The values in the dialog, by their labels. */
+  async confirmation(): Promise<Record<string, string | undefined>> {
+    await this.dialog.waitFor();
+    const [labels, values] = [
+      await this.dialog.locator('dt').allInnerTexts(),
+      await this.dialog.locator('dd').allInnerTexts(),
+    ];
+    return Object.fromEntries(labels.map((label, offset) => [label, values[offset]]));
+  }
+
+  /** Waits until the dialog's outcome has the text, and returns all of it. */
+  outcome(text: string | RegExp): Promise<string> {
+    return this.dialog.getByRole('status').filter({ hasText: text }).innerText();
+  }
+
+  /** Presses "Place order" as soon as it is enabled. The keyboard cannot be taken for a double click. */
+  async confirm(): Promise<void> {
+    await this.placeOrder.and(this.page.locator(':enabled')).press('Enter');
+  }
+
+  async closeDialog(): Promise<void> {
+    await this.page.keyboard.press('Escape');
+    await this.dialog.waitFor({ state: 'hidden' });
+  }
+
+  /** Presses Buy and "Place order". */
+  async order(name: string): Promise<void> {
+    await this.buy(name).press('Enter');
+    await this.confirm();
+  }
+
+  /** Orders a toy, and closes the dialog when the order is placed. */
+  async purchase(name: string): Promise<void> {
+    await this.order(name);
+    await this.outcome('is placed:');
+    await this.closeDialog();
+  }
+
+  async addNote(name: string, note: string): Promise<void> {
+    await this.page.getByLabel(`Add a note for ${name}`).click();
+    await this.page.keyboard.insertText(note);
+  }
+
+  /** The rows of "Your orders" that have an order number. */
   receipts(): Promise<string[]> {
-    return this.page.locator('#orders li').allTextContents();
+    return this.page.locator('#orders li:has(.number)').allTextContents();
+  }
+
+  /** The other rows of "Your orders". */
+  otherRows(): Promise<string[]> {
+    return this.page.locator('#orders li:not(:has(.number))').allTextContents();
   }
 
   untilReceipts(count: number): Promise<void> {
@@ -72,18 +123,19 @@ export class ShopTab {
     return () => (isHeld = false);
   }
 
-  /** Buys a toy over a connection that breaks, either before the store receives the order or before it responds. */
-  async buyAndLose(name: string, lost: 'request' | 'response'): Promise<void> {
+  /** Orders a toy through a proxy that loses the request or the response, and closes the dialog before the retry. */
+  async orderAndLose(name: string, lost: 'request' | 'response'): Promise<void> {
     await this.page.route(
       '**/orders?*',
       async (route) => {
         if (lost === 'response') await route.fetch();
-        await route.abort();
+        await route.fulfill({ status: 502, headers: { 'retry-after': '30' } });
       },
       { times: 1 },
     );
-    await this.buy(name).press('Enter');
-    await this.noticeButton('Check again').waitFor();
+    await this.order(name);
+    await this.outcome('not confirmed');
+    await this.closeDialog();
   }
 
   async lookUp(text: string): Promise<string> {
@@ -104,10 +156,4 @@ export async function setPrice({ store }: StoreUnderTest, name: string, priceCen
 
 export async function removeToy({ store }: StoreUnderTest, name: string): Promise<void> {
   await store.correctToy({ key: randomUUID(), action: 'remove', name });
-}
-
-/** Gives each toy a stock of 100 and a price of 9.99, and adds those that the store lacks. */
-export async function stockToys({ store }: StoreUnderTest, names: readonly string[]): Promise<void> {
-  const list = Buffer.from(['name,quantity,price', ...names.map((name) => `${name},100,9.99`)].join('\n'));
-  await store.importToys({ list, apply: true });
 }

@@ -11,8 +11,8 @@ import { STOREFRONT, StorefrontController } from './storefront.controller.js';
     {
       provide: STOREFRONT,
       inject: [frontendConfig.KEY, StoreTag],
-      useFactory: ({ hasLabPage, currency = 'USD' }: FrontendConfig, tag: StoreTag) =>
-        readStorefront({ isObserved: hasLabPage, currency, storeTag: tag.value }),
+      useFactory: ({ hasLabPage }: FrontendConfig, tag: StoreTag) =>
+        readStorefront({ isObserved: hasLabPage, storeTag: tag.value }),
     },
   ],
 })

@@ -5,6 +5,7 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { coloursOf } from '../colours.js';
+import { ShopTab } from '../shop-tab.js';
 import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
 
 jest.setTimeout(300_000);
@@ -67,17 +68,32 @@ async function isOnPhoneScreen(elements: Locator): Promise<boolean> {
     await page.locator('[data-step="kept"]').waitFor();
   }
 
-  it('the shop has no serious finding with an order, an unconfirmed purchase and a search', async () => {
+  it('the shop has no serious finding with an order, an unconfirmed purchase, a search and an invalid quantity', async () => {
+    const shop = new ShopTab(page);
     await page.goto(sut.store.url);
-    await page.getByRole('button', { name: 'Buy tux' }).click();
-    await page.getByText('is placed:').waitFor();
-    await page.route('**/orders?*', (route) => route.abort());
+    await shop.purchase('tux');
     await page.getByRole('searchbox').fill('x');
-    await page.getByRole('button', { name: 'Buy fox' }).click();
-    await page.locator('#unconfirmed .again').waitFor();
+    await shop.orderAndLose('fox', 'request');
+    await page.getByLabel('Quantity of tux').fill('0');
+    await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Orders' }).click();
 
     expect(await seriousFindings(page)).toEqual([]);
+  });
+
+  it('the shop’s dialog has no serious finding with a reminder, and with an outcome', async () => {
+    const shop = new ShopTab(page);
+    await page.goto(sut.store.url);
+    await shop.orderAndLose('tux', 'request');
+    await shop.addNote('tux', 'line\n'.repeat(40));
+    await shop.buy('tux').press('Enter');
+    await shop.placeOrder.and(page.locator(':enabled')).waitFor();
+    const before = await seriousFindings(page);
+
+    await shop.confirm();
+    await shop.outcome('is placed:');
+
+    expect([before, await seriousFindings(page)]).toEqual([[], []]);
   });
 
   it('/docs starts with products and orders, and has no serious finding outside Swagger UI', async () => {

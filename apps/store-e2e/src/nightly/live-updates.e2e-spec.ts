@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import type { ClusterAnswer } from '@toystore/contracts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
+import { ShopTab } from '../shop-tab.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 
 jest.setTimeout(300_000);
@@ -99,7 +100,7 @@ const observe = `{
       await page.getByLabel('Quantity of tux').fill('2');
       await page.keyboard.press('Enter');
       await refreshed();
-      expect((await seen()).orders).toBe(0);
+      expect([(await seen()).orders, await page.getByRole('dialog').count()]).toEqual([0, 0]);
     });
 
     it('sells a toy through an outage of the catalog, with the keyboard alone', async () => {
@@ -114,12 +115,15 @@ const observe = `{
       await sut.store.kill('catalog');
       await card('tux').getByText('Closed').waitFor();
       await page.keyboard.press('Enter');
-      expect(await card('tux').getByRole('status').innerText()).toBe('');
+      expect(await page.getByRole('dialog').count()).toBe(0);
       await sut.store.start('catalog');
       await card('tux').getByText('Buy', { exact: true }).waitFor();
       await page.keyboard.press('Enter');
+      await page.locator('#place-order:enabled').waitFor();
+      for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
 
-      await card('tux').getByText('is placed: 1 × tux').waitFor();
+      await new ShopTab(page).outcome('is placed: 1 × tux');
+      for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
       await expectFocusOn(button('Buy tux'));
     });
 
@@ -173,34 +177,43 @@ const observe = `{
       await expectFocusOn(page.locator('.shelf'));
     });
 
-    it('gives the focus to the card when a confirmation closes the note', async () => {
-      const request = new Promise<() => Promise<void>>((resolve) => {
-        void page.route('**/orders?*', (route) => resolve(() => route.continue()));
-      });
-      await button('Add a note for tux').press('Enter');
-      await button('Buy tux').press('Enter');
-      const release = await request;
-      await card('tux').getByLabel('Note (optional)').focus();
+    it('keeps the focus in the dialog when "Place order" disappears, and announces the outcome', async () => {
+      const shop = new ShopTab(page);
 
-      await release();
+      await shop.order('tux');
 
-      await card('tux').getByText('is placed').waitFor();
-      await expectFocusOn(card('tux'));
+      const outcome = await shop.outcome('is placed:');
+      await expectFocusOn(page.locator('.confirmation-body'));
+      expect((await seen()).announcements.slice(-2)).toEqual(['Placing your order…', outcome]);
     });
 
-    it.each(['[data-name="tux"]', '#unconfirmed'])('gives the focus of "Check again" to %s', async (container) => {
-      await page.route('**/orders?*', (route) => route.abort(), { times: 1 });
-      await button('Buy tux').press('Enter');
+    it('gives the focus to the next toy if the toy of the dialog is removed before it closes', async () => {
+      await button('Buy fox').press('Enter');
+      shelf = toysNamed(['tux', 'lego']);
+      await card('fox').waitFor({ state: 'detached' });
 
-      await page.locator(container).getByRole('button', { name: 'Check again' }).press('Enter');
+      await page.keyboard.press('Escape');
 
-      await card('tux').getByText('is placed').waitFor();
-      await expectFocusOn(page.locator(container));
+      await card('lego').and(page.locator(':focus')).waitFor();
+    });
+
+    it('keeps the focus on "Place it if it is missing" through refreshes, and then gives it to the receipt', async () => {
+      const shop = new ShopTab(page);
+      await shop.orderAndLose('tux', 'request');
+      await shop.placeIfMissing.focus();
+      await refreshed();
+      await expectFocusOn(shop.placeIfMissing);
+
+      await page.keyboard.press('Enter');
+      await shop.confirm();
+      await shop.outcome('is placed:');
+      await shop.closeDialog();
+
+      await page.locator('#orders li:has(.number):focus').waitFor();
     });
 
     it('keeps the focus on the list of orders while it changes, and gives it to the panel when it is emptied', async () => {
-      await button('Buy tux').press('Enter');
-      await page.locator('#orders li').waitFor();
+      await new ShopTab(page).purchase('tux');
       await page.locator('#orders').focus();
       await refreshed();
       await expectFocusOn(page.locator('#orders'));

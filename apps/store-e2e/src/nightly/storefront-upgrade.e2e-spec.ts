@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
@@ -9,9 +9,10 @@ import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-
 
 jest.setTimeout(240_000);
 
-/** The empty name is the markup. */
-const files = ` main.js checkout.js messages.js notice-box.js open-purchases.js order-form.js order-list.js
-  order-lookup.js purchase.js receipts.js shelf.js store-api.js toy-card.js unconfirmed-list.js`.split(/\s+/);
+/** The files that both releases have, with different content. The empty name is the markup. */
+const changedFiles = ` main.js checkout.js messages.js open-purchases.js order-form.js order-list.js order-lookup.js
+  purchase.js receipts.js shelf.js store-api.js toy-card.js`.split(/\s+/);
+const scripts = 'dist/browser/storefront/browser';
 
 (hasBrowser ? describe : describe.skip)('the storefront during an upgrade from the previous release', () => {
   let earlier: EarlierRelease;
@@ -19,8 +20,10 @@ const files = ` main.js checkout.js messages.js notice-box.js open-purchases.js 
   let browser: Browser;
   let context: BrowserContext;
   let failures: string[];
+  let oldFiles: string[];
   beforeAll(async () => {
     earlier = await EarlierRelease.install(previousRelease, []);
+    oldFiles = ['', ...(await readdir(earlier.fileOf('../apps/frontend', scripts)))];
     sut = await startStoreUnderTest({ stock: 1_000, env: { RESTOCK: 'off', CURRENCY: 'EUR' } });
     browser = await launchBrowser();
   });
@@ -45,78 +48,101 @@ const files = ` main.js checkout.js messages.js notice-box.js open-purchases.js 
       async (route) => {
         const name = basename(new URL(route.request().url()).pathname);
         const fileOf = (path: string): string => earlier.fileOf('../apps/frontend', path);
-        if (name !== '') return route.fulfill({ path: fileOf(`dist/browser/storefront/browser/${name}`) });
+        if (name !== '') return route.fulfill({ path: fileOf(`${scripts}/${name}`) });
         const { tag } = (await (await fetch(`${sut.store.url}/storefront/tag`)).json()) as { tag: string };
         const markup = await readFile(fileOf('src/storefront/index.html'), 'utf8');
-        const body = markup.replace('data-currency="USD"', `data-currency="EUR" data-store-tag="${tag}"`);
+        const body = markup.replace('<html', `<html data-store-tag="${tag}"`);
         return route.fulfill({ body, contentType: 'text/html' });
       },
     );
-  const open = (oldFiles: readonly string[] = []): Promise<ShopTab> =>
-    ShopTab.open(context, sut.store.url, (page) => serveOld(page, oldFiles));
-  async function upgrade({ page }: ShopTab): Promise<void> {
-    await page.unrouteAll();
-    await page.reload();
-  }
-  async function buyWithNote(tab: ShopTab): Promise<void> {
-    await tab.page.getByLabel('Add a note for tux').click();
-    await tab.page.keyboard.type('for Ada');
-    await tab.buy('tux').click();
-    await tab.untilReceipts(1);
-  }
+  const open = (names: readonly string[] = []): Promise<ShopTab> =>
+    ShopTab.open(context, sut.store.url, (page) => serveOld(page, names));
   const isLost = async (tab: ShopTab): Promise<boolean> => (await tab.receipts()).join().includes('Lost');
+
+  it.each(['request', 'response'] as const)(
+    'lists the receipts of the previous release, and places its purchase once after a lost %s',
+    async (lost) => {
+      const stock = await stockOf(sut, 'tux');
+      const before = await open(oldFiles);
+      await before.buy('fox').press('Enter');
+      await before.untilReceipts(1);
+      await before.page.route('**/orders?*', async (route) => {
+        if (lost === 'response') await route.fetch();
+        await route.abort();
+      });
+      await before.addNote('tux', 'for Ada');
+      await before.buy('tux').press('Enter');
+      await before.card('tux').getByText('We could not confirm').waitFor();
+      await before.page.close();
+      const tab = await open();
+
+      await tab.placeIfMissing.press('Enter');
+
+      expect(await tab.confirmation()).toEqual({ Toy: 'tux', Quantity: '1', Note: 'for Ada', Total: '€9.99' });
+      await tab.confirm();
+      await tab.outcome('is placed: 1 × tux for €9.99');
+      expect([tab.sent, stock - (await stockOf(sut, 'tux'))]).toEqual([before.sent.slice(1), 1]);
+      expect(await tab.receipts()).toEqual(
+        ['tux', 'fox'].map((name) => expect.stringContaining(`1 × ${name} for €9.99`)),
+      );
+    },
+  );
+
+  it('leaves an unconfirmed order that the previous release can place after a rollback', async () => {
+    const stock = await stockOf(sut, 'tux');
+    const tab = await open();
+    await tab.orderAndLose('tux', 'response');
+    const after = await open(oldFiles);
+
+    await after.card('tux').getByRole('button', { name: 'Check again' }).press('Enter');
+
+    await tab.untilReceipts(1);
+    expect([after.sent, stock - (await stockOf(sut, 'tux'))]).toEqual([tab.sent, 1]);
+  });
 
   it.each([
     ['response', 'is placed: 1 × tux for 9.99.', 1],
-    ['request', 'The price is now €9.99 each. Nothing was ordered.', 0],
-  ] as const)('only looks up a purchase that has no price, after a lost %s', async (lost, outcome, count) => {
-    const stock = await stockOf(sut, 'tux');
-    const before = await open(files);
-    await before.buyAndLose('tux', lost);
-    await upgrade(before);
-    await before.noticeButton('Check again').waitFor();
-    await before.page.close();
-    const tab = await open();
+    ['request', 'The order has no price', 0],
+  ] as const)(
+    'only looks up a purchase that 0.10.0 stored without a price, after a lost %s',
+    async (lost, outcome, count) => {
+      const stock = await stockOf(sut, 'tux');
+      const purchase = { name: 'tux', quantity: 1, key: `unpriced-${lost}` };
+      if (lost === 'response') await sut.shop.placeOrder({ ...purchase, deadlineMs: 60_000 });
+      const tab = await open();
+      await tab.page.evaluate(`sessionStorage['open-purchases'] = '${JSON.stringify([purchase])}'`);
+      await tab.page.reload();
 
-    await tab.noticeButton('Check again').click();
+      await tab.placeIfMissing.press('Enter');
+      await tab.confirm();
 
-    await tab.card('tux').getByText(outcome).waitFor();
-    expect(stock - (await stockOf(sut, 'tux'))).toBe(count);
-  });
+      await tab.outcome(outcome);
+      expect([(await tab.confirmation()).Total, stock - (await stockOf(sut, 'tux'))]).toEqual(['Not recorded', count]);
+    },
+  );
 
-  it('shows a receipt that has no currency without one', async () => {
-    const tab = await open(files.slice(1));
-    await tab.buy('tux').click();
-    await tab.untilReceipts(1);
-
-    await upgrade(tab);
-
-    await tab.buy('tux').waitFor();
-    expect(await tab.receipts()).toEqual([expect.stringMatching(/^1 × tux for 9\.99 /)]);
-  });
-
-  describe('a receipt with a note that the previous release’s page has marked as lost', () => {
+  describe('a receipt with a note and without a currency, which 0.10.0 has marked as lost', () => {
     let tab: ShopTab;
-    let oldTab: ShopTab;
+    const script = `for (const [item, text] of Object.entries(localStorage)) {
+      const { purchase: { offer, ...purchase }, ...receipt } = JSON.parse(text);
+      localStorage[item] = JSON.stringify({ ...receipt, purchase, isLost: true });
+    }`;
     beforeEach(async () => {
       tab = await open();
-      await buyWithNote(tab);
-      await tab.page.goto('about:blank');
-      oldTab = await open(files.slice(1));
-      await until('the receipt is marked', () => isLost(oldTab));
+      await tab.addNote('tux', 'for Ada');
+      await tab.purchase('tux');
+      // No script runs on this page.
+      await tab.page.goto(`${sut.store.url}/storefront/tag`);
+      await tab.page.evaluate(script);
     });
 
-    it('recovers, although that page stays open', async () => {
+    it('recovers, and has no sign', async () => {
       await tab.page.goto(sut.store.url);
 
       await until('the receipt has recovered', async () => !(await isLost(tab)));
-      await oldTab.polled();
-      expect(await tab.receipts()).toEqual([expect.stringMatching(/“for Ada” (?!.*Lost)/s)]);
-      await oldTab.page.close();
-      await tab.polled();
       await context.route('**/orders/*', (route) => route.abort());
       await tab.page.reload();
-      expect([await isLost(tab), (await tab.receipts()).length]).toEqual([false, 1]);
+      expect(await tab.receipts()).toEqual([expect.stringMatching(/^1 × tux for 9\.99, “for Ada” (?!.*Lost)/s)]);
     });
 
     it.each([
@@ -124,7 +150,6 @@ const files = ` main.js checkout.js messages.js notice-box.js open-purchases.js 
       ['another cost', { cost: 1 }],
       ['no time', { time: undefined }],
     ])('stays lost if the store’s order has %s', async (_case, difference) => {
-      await oldTab.page.close();
       await tab.page.route('**/orders/*', async (route) => {
         const { data } = (await (await route.fetch()).json()) as { data: object };
         await route.fulfill({ json: { data: { ...data, ...difference } } });
@@ -139,23 +164,27 @@ const files = ` main.js checkout.js messages.js notice-box.js open-purchases.js 
     });
   });
 
-  describe.each(files)('with "%s" from another release than the other files', (file) => {
-    it.each([
-      ['previous', [file]],
-      ['tested', files.filter((other) => other !== file)],
-    ])('sells a toy or shows no price, if that is the %s release', async (_release, oldFiles) => {
-      const tab = await open(oldFiles);
+  it.each(changedFiles)(
+    'sends no order for Buy alone, if "%s" is the only file of the previous release',
+    async (file) => {
+      const tab = new ShopTab(await context.newPage());
+      const removed = oldFiles.filter((name) => /^(aim-guard|notice-box|row-alignment|unconfirmed-list)\./.test(name));
+      await serveOld(tab.page, [file, ...removed]);
+      const failed = tab.page.waitForEvent('pageerror', { timeout: 0 }).catch(() => undefined);
 
-      // This release's card needs a currency, which the previous release's `store-api.js` does not request.
-      if (oldFiles.includes('store-api.js') && !oldFiles.includes('toy-card.js')) {
-        expect([await tab.buy('tux').isDisabled(), await tab.card('tux').locator('.toy-price').innerText()]).toEqual([
-          true,
-          '',
-        ]);
-      } else {
-        await tab.buy('tux').click();
-        await tab.card('tux').getByText('is placed: 1 × tux').waitFor();
-      }
-    });
-  });
+      await tab.page.goto(sut.store.url);
+
+      // Such a page either does not start, or confirms.
+      await Promise.race([
+        failed,
+        tab
+          .buy('tux')
+          .press('Enter')
+          .then(() => tab.dialog.waitFor())
+          .catch(() => failed),
+      ]);
+      expect(tab.sent).toEqual([]);
+      failures = [];
+    },
+  );
 });

@@ -2,20 +2,19 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { type OrderAnswer, productsMax } from '@toystore/contracts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
-import { pointerAt } from '../pointer.js';
+import { removeToy, ShopTab } from '../shop-tab.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from '../store-under-test.js';
 
 jest.setTimeout(240_000);
 
 const phone = { width: 360, height: 640 };
 const lastToy = 'Éléphant <b>(rosé)';
-/** Counts the presses that start an order, so that a test need not wait to know that none was sent. */
-const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
 
 (hasBrowser ? describe : describe.skip)('the storefront', () => {
   let sut: StoreUnderTest;
   let browser: Browser;
   let page: Page;
+  let shop: ShopTab;
   let failures: string[];
   beforeAll(async () => {
     sut = await startStoreUnderTest({ stock: 100 });
@@ -24,8 +23,8 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
   beforeEach(async () => {
     const context = await browser.newContext({ hasTouch: true, timezoneId: 'Asia/Kathmandu' });
     context.setDefaultTimeout(60_000);
-    await context.addInitScript(countOrders);
     page = await context.newPage();
+    shop = new ShopTab(page);
     failures = [];
     page.on('pageerror', (error) => failures.push(error.message));
     await page.goto(sut.store.url);
@@ -39,15 +38,12 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
     await sut?.stop();
   });
 
-  const buy = (name: string, tab = page): Locator => tab.getByRole('button', { name: `Buy ${name}`, exact: true });
-  const sent = (): Promise<number> => page.evaluate<number>('sent');
-  const orders = (tab = page): Promise<string[]> => tab.locator('#orders li').allTextContents();
+  const orders = (tab = page): Promise<string[]> => new ShopTab(tab).receipts();
   const listed = (count: number, tab = page): Promise<void> =>
     until(`${count} orders are listed`, async () => (await orders(tab)).length === count);
 
   it('lists no order of an earlier store, although the new store has an identical order', async () => {
-    await buy('tux').click();
-    await listed(1);
+    await shop.purchase('tux');
     const openTab = await page.context().newPage();
     await openTab.goto(sut.store.url);
     await page.goto('about:blank');
@@ -59,54 +55,8 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
 
     expect(await orders()).toEqual([]);
     await listed(0, openTab);
-    await buy('fox', openTab).click();
+    await new ShopTab(openTab).purchase('fox');
     await listed(1);
-  });
-
-  it.each<['mouse' | 'touch', number, number]>([
-    ['mouse', 120, 1],
-    ['mouse', 700, 2],
-    ['touch', 300, 1],
-  ])(
-    'places one order for two presses by %s %i ms apart, and another for a later press',
-    async (device, atMs, clickCount) => {
-      const press = await pointerAt(buy('tux'), device);
-      await press({ atMs: 0 });
-      await listed(1);
-
-      await press({ atMs, clickCount });
-
-      expect(await sent()).toBe(1);
-      await press({ atMs: atMs + 600 });
-      await listed(2);
-    },
-  );
-
-  it('does not buy another toy that moves under the second click', async () => {
-    const click = await pointerAt(buy('tux'));
-    await click({ atMs: 0 });
-    await page.evaluate(`document.querySelector('[data-name="tux"]').style.display = 'none'`);
-
-    await click({ atMs: 200 });
-
-    expect(await sent()).toBe(1);
-    await click({ atMs: 800 });
-    await listed(2);
-  });
-
-  it.each(['Buy tux', 'Quantity of tux'])('places one order while Enter is held on "%s"', async (label) => {
-    await page.getByLabel(label).focus();
-    await page.keyboard.down('Enter');
-    await listed(1);
-
-    // A keyboard can start to repeat later than a double click ends.
-    await page.waitForTimeout(600);
-    await page.keyboard.down('Enter');
-
-    expect(await sent()).toBe(1);
-    await page.keyboard.up('Enter');
-    await page.keyboard.press('Enter');
-    await listed(2);
   });
 
   it('counts both clicks of a double click on the quantity stepper', async () => {
@@ -120,10 +70,10 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
     await page.keyboard.insertText(' cafe\u0301\n <b> ');
     const other = await page.context().newPage();
     await other.goto(sut.store.url);
-    await buy('fox', other).click();
+    await new ShopTab(other).purchase('fox');
     await listed(1);
     await other.close();
-    await buy('tux').click();
+    await shop.purchase('tux');
     await listed(2);
     const before = await orders();
     const foxLookup = `**/orders/${before[1]?.split(' ').at(-1)}?*`;
@@ -155,7 +105,7 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
     await page.addInitScript(script);
     await page.reload();
 
-    await buy('tux').click();
+    await shop.purchase('tux');
 
     await listed(1);
     expect(await page.getByText('cannot save the list').isVisible()).toBe(condition !== 'corrupt');
@@ -178,7 +128,7 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
 
     it('comes from the store, not from the browser’s clock, and is still listed during an outage', async () => {
       await page.clock.setFixedTime('2001-01-01T00:00:00Z');
-      await buy('tux').click();
+      await shop.purchase('tux');
       await listed(1);
       const number = Number((await orders())[0]?.split(' ').at(-1));
       const { data } = (await (await fetch(`${sut.store.url}/orders/${number}?include=time`)).json()) as OrderAnswer;
@@ -256,16 +206,30 @@ const countOrders = `window.sent = 0; addEventListener('submit', () => sent++)`;
         isPlaced ? route.continue() : (isPlaced = (await route.fetch()).ok()),
       );
       await page.getByRole('searchbox').pressSequentially('elephant <b>(ROSE');
-      await buy(lastToy).tap();
+      await shop.buy(lastToy).tap();
+      await shop.confirm();
       await until('the order is placed', async () => isPlaced);
 
       await page.reload();
-      await page.getByRole('button', { name: 'Check again' }).tap();
+      await page.getByRole('button', { name: 'Orders 1 unconfirmed' }).tap();
+      await shop.placeIfMissing.press('Enter');
+      await shop.confirm();
 
       await page.getByText(`is placed: 1 × ${lastToy}`).waitFor();
       await listed(1);
       const response = await fetch(`${sut.store.url}/products/${encodeURIComponent(lastToy)}`);
       expect(await response.json()).toMatchObject({ data: { quantity: 49 } });
+    });
+
+    it('shows nothing of a removed toy after its rejection, although more pages follow', async () => {
+      await shop.buy('tux').press('Enter');
+      await removeToy(sut, 'tux');
+
+      await shop.confirm();
+
+      await shop.outcome('The store no longer had this toy. Nothing was ordered.');
+      await shop.card('tux').waitFor({ state: 'detached' });
+      expect(await page.locator('#more-toys').isVisible()).toBe(true);
     });
 
     it('has the search, three toys and the orders on the first screen of a phone', async () => {

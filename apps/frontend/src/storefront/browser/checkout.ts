@@ -1,54 +1,53 @@
-import type { OpenPurchases } from './open-purchases.js';
-import { idle, isOpen, nextPurchase, type PurchaseEvent, type PurchaseState } from './purchase.js';
-import { placeOrder } from './store-api.js';
+import { maySendAgain, type OpenPurchases } from './open-purchases.js';
+import { placeOrder } from './place-order.js';
+import type { Outcome, Placed, Purchase, Unconfirmed } from './purchase.js';
+import { fetchCurrency } from './store-api.js';
 
-/** Runs the current purchase of each toy, whether or not the page shows that toy. */
+/** The number of attempts that the page makes by itself before it leaves the retry to the shopper. */
+const attemptsMax = 5;
+const retryDelayMs = 1_000;
+
+/** What is known about a purchase that has no definite outcome. */
+export type Pending = Unconfirmed | Extract<Outcome, { kind: 'not_sent' }>;
+
+interface SubmitOptions {
+  readonly known: Pending;
+  /** Ends the retries. The attempt that is running still completes. */
+  readonly signal: AbortSignal;
+  readonly onRetry: (known: Pending) => void;
+}
+
+/** Sends confirmed purchases. Every attempt has the same idempotency key, so an order is placed at most once. */
 export class Checkout {
-  private readonly states = new Map<string, PurchaseState>();
-
+  /** @param saveReceipt is called before the key of a placed order is forgotten */
   constructor(
     private readonly open: OpenPurchases,
-    private readonly onChange: (name: string, state: PurchaseState) => void,
+    private readonly saveReceipt: (purchase: Purchase, placed: Placed) => void,
   ) {}
 
-  /**
-   * Offers the purchases that any tab has left without an outcome, and stops offering those that another tab has settled
-   * or that are too old to retry. Nothing is sent.
-   */
-  restore(): void {
-    const purchases = this.open.all();
-    const keys = new Set(purchases.map(({ key }) => key));
-    for (const [name, state] of this.states)
-      if (isOpen(state) && state.mayBePlaced && !keys.has(state.purchase.key)) this.step(name, { kind: 'dismissed' });
-    for (const purchase of purchases) this.step(purchase.name, { kind: 'restored', purchase });
-  }
-
-  stateOf(name: string): PurchaseState {
-    return this.states.get(name) ?? idle;
-  }
-
-  take(name: string, event: PurchaseEvent): void {
-    // An order must not be sent on outdated knowledge of the other tabs, or of the age of its key.
-    if (event.kind === 'buy' || event.kind === 'check_again' || event.kind === 'retry_due') this.restore();
-    this.step(name, event);
-  }
-
-  private step(name: string, event: PurchaseEvent): void {
-    const before = this.stateOf(name);
-    const state = nextPurchase(before, event);
-    if (state === before) return;
-    this.states.set(name, state);
-    // The listener saves the receipt before the idempotency key is forgotten.
-    this.onChange(name, state);
-    if (event.kind !== 'restored') this.save(name, before, state);
-    if (state.kind === 'sending')
-      void placeOrder(state.purchase, state).then((result) => this.take(name, { kind: 'responded', result }));
-    if (state.kind === 'waiting') setTimeout(() => this.take(name, { kind: 'retry_due' }), state.retryAfterMs);
-  }
-
-  /** A purchase is stored exactly while it may have been placed, so that a reload casts no doubt on a definite outcome. */
-  private save(name: string, before: PurchaseState, state: PurchaseState): void {
-    if (isOpen(state) && (state.kind === 'sending' || state.mayBePlaced)) this.open.keep(state.purchase);
-    else if (isOpen(before)) this.open.settle(name, { key: before.purchase.key, unlessShared: isOpen(state) });
+  async submit(purchase: Purchase, { known, signal, onRetry }: SubmitOptions): Promise<Outcome> {
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      const { currency } = await fetchCurrency();
+      if (known.kind === 'unconfirmed' && !maySendAgain(known)) break;
+      let delayMs = retryDelayMs;
+      if (currency !== undefined) {
+        const isShared = known.kind === 'unconfirmed';
+        if (known.kind === 'not_sent') known = { kind: 'unconfirmed', sinceMs: Date.now() };
+        this.open.keep({ purchase, sinceMs: known.sinceMs, isShared });
+        const result = await placeOrder(purchase, currency);
+        // Another tab may have sent the order in the meantime.
+        const isOnlyAttempt = !isShared && this.open.find(purchase.key)?.isShared === false;
+        if (result.kind === 'unknown') delayMs = result.retryAfterMs ?? delayMs;
+        else if (result.kind !== 'invalid' || isOnlyAttempt) {
+          if (result.kind === 'placed') this.saveReceipt(purchase, result);
+          this.open.settle(purchase);
+          return result;
+        }
+      }
+      if (attempt === attemptsMax || signal.aborted) break;
+      onRetry(known);
+      await new Promise((resolve) => setTimeout(resolve, delayMs));
+    }
+    return known;
   }
 }

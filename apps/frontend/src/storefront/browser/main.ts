@@ -1,58 +1,50 @@
 import { Checkout } from './checkout.js';
+import { ConfirmationDialog } from './confirmation-dialog.js';
+import { part } from './elements.js';
 import { JsonStorage } from './json-storage.js';
 import { OpenPurchases } from './open-purchases.js';
 import { OrderList } from './order-list.js';
 import { startLookup } from './order-lookup.js';
-import { isReceiptFor, Receipts } from './receipts.js';
+import { Receipts } from './receipts.js';
 import { Shelf } from './shelf.js';
-import { UnconfirmedList } from './unconfirmed-list.js';
 
 function byId<T extends HTMLElement = HTMLElement>(id: string): T {
-  const found = document.getElementById(id);
-  if (!found) throw new Error(`The page has no element "${id}".`);
-  return found as T;
+  return part(document, `#${id}`);
 }
 
-const receipts = new Receipts(new JsonStorage(() => localStorage), location.pathname);
-const storeTag = document.documentElement.dataset['storeTag'] ?? '';
-const orders = new OrderList(
-  { list: byId('orders'), hint: byId('no-orders'), count: byId('order-count') },
-  receipts,
-  storeTag,
-);
-const unconfirmed = new UnconfirmedList(
-  byId('unconfirmed'),
-  (name) => checkout.take(name, { kind: 'check_again' }),
-  (name) => checkout.take(name, { kind: 'dismissed' }),
-);
 const open = new OpenPurchases(new JsonStorage(() => sessionStorage));
-const checkout: Checkout = new Checkout(open, (name, state) => {
-  shelf.showPurchase(name);
-  unconfirmed.show(name, state, { hasCard: shelf.shows(name) });
-  if (state.kind === 'placed') void orders.add(state);
-  if (state.kind === 'placed' || state.kind === 'refused') void shelf.refresh();
+const orders: OrderList = new OrderList(
+  { list: byId('orders'), hint: byId('no-orders'), count: byId('order-count') },
+  {
+    receipts: new Receipts(new JsonStorage(() => localStorage), location.pathname),
+    open,
+    storeTag: document.documentElement.dataset['storeTag'] ?? '',
+    confirmAgain: ({ purchase, sinceMs }) => dialog.open({ purchase, known: { kind: 'unconfirmed', sinceMs } }),
+  },
+);
+const dialog: ConfirmationDialog = new ConfirmationDialog(byId('confirmation'), {
+  checkout: new Checkout(open, (purchase, placed) => void orders.add(purchase, placed)),
+  orders,
+  onSettled: () => void shelf.refresh(),
 });
-const shelf = new Shelf(
+const shelf: Shelf = new Shelf(
   {
     list: byId('toys'),
-    search: byId<HTMLInputElement>('search'),
+    search: byId('search'),
     count: byId('toy-count'),
     noMatches: byId('no-matches'),
     noMatchesText: byId('no-matches-text'),
-    clearSearch: byId<HTMLButtonElement>('clear-search'),
-    more: byId<HTMLButtonElement>('more-toys'),
+    clearSearch: byId('clear-search'),
+    more: byId('more-toys'),
     freshness: byId('freshness'),
     freshnessText: byId('freshness-text'),
   },
   {
-    template: byId<HTMLTemplateElement>('toy-card'),
-    formTemplate: byId<HTMLTemplateElement>('toy-form'),
-    checkout,
+    template: byId('toy-card'),
+    formTemplate: byId('toy-form'),
+    confirm: (purchase, onPlaced) => dialog.open({ purchase, known: { kind: 'not_sent' }, onPlaced }),
   },
-  () => {
-    checkout.restore();
-    void orders.check();
-  },
+  () => void orders.check(),
 );
 
 const ordersToggle = byId('orders-toggle');
@@ -62,19 +54,8 @@ ordersToggle.addEventListener('click', () =>
 addEventListener('beforeunload', (event) => {
   if (!open.areSaved) event.preventDefault();
 });
-startLookup(
-  {
-    form: byId<HTMLFormElement>('lookup'),
-    input: byId<HTMLInputElement>('order-number'),
-    output: byId('lookup-answer'),
-  },
-  (order) => {
-    const own = receipts
-      .of(storeTag)
-      .find((receipt) => receipt.orderNumber === order.number && isReceiptFor(receipt, order));
-    return own?.purchase.offer?.currency ?? shelf.currency;
-  },
+startLookup({ form: byId('lookup'), input: byId('order-number'), output: byId('lookup-answer') }, (order) =>
+  orders.currencyOf(order),
 );
 shelf.start();
 orders.start();
-checkout.restore();

@@ -1,9 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { nextPurchase, type PurchaseState } from './purchase.js';
-import { formatPrice, describeStock, noticeFor } from './messages.js';
+import { formatPrice, describeStock } from './messages.js';
+import { outcomeNotice } from './outcome-messages.js';
 
 const purchase = { key: 'k', name: 'tux', quantity: 3, offer: { price: 359.3, currency: 'USD' } };
-const sending: PurchaseState = { kind: 'sending', purchase, attempt: 1, mayBePlaced: false };
 
 describe('the storefront’s order confirmation', () => {
   it.each([
@@ -11,9 +10,7 @@ describe('the storefront’s order confirmation', () => {
     [0, 'Order 7 is placed: 3 × tux for $0.00.'],
     [undefined, 'Order 7 is placed: 3 × tux.'],
   ])('includes the cost of the order only if it is known (cost %s: "%s")', (cost, text) => {
-    const placed = nextPurchase(sending, { kind: 'responded', result: { kind: 'placed', orderNumber: 7, cost } });
-
-    expect(noticeFor(placed)?.text).toBe(text);
+    expect(outcomeNotice(purchase, { kind: 'placed', orderNumber: 7, cost }).text).toBe(text);
   });
 });
 

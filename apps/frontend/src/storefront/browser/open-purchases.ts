@@ -3,15 +3,22 @@ import { isPurchase, type Purchase } from './purchase.js';
 
 /** The store remembers an idempotency key at least this long. A later retry could place the order a second time. */
 const keyLifetimeMs = 24 * 60 * 60 * 1000;
+/** Beyond this number, the oldest purchases that can no longer be sent are forgotten. */
+const expiredMax = 200;
 /** The item in which release 0.10.0 stored the purchases of one tab. */
 const tabItem = 'open-purchases';
 
-interface OpenPurchase {
+export interface OpenPurchase {
   readonly purchase: Purchase;
-  /** The browser's clock at the first attempt that may have placed the order. */
+  /** The browser's clock when the order was first sent. */
   readonly sinceMs: number;
-  /** Whether a second page has sent the order, so that no page knows the outcome of every attempt. */
-  readonly isShared: boolean;
+  /** Whether the order has been sent again, so that the sender of the first attempt does not know about every attempt. */
+  readonly isShared?: boolean;
+}
+
+/** Whether the store certainly still remembers the key of an order that was first sent at `sinceMs`. */
+export function maySendAgain({ sinceMs }: Pick<OpenPurchase, 'sinceMs'>): boolean {
+  return Date.now() - sinceMs < keyLifetimeMs;
 }
 
 /**
@@ -21,8 +28,6 @@ interface OpenPurchase {
  */
 export class OpenPurchases {
   private readonly unsaved: Map<string, OpenPurchase> = new Map();
-  /** The idempotency keys of the purchases that this page has stored first. */
-  private readonly own: Set<string> = new Set();
   private readonly prefix: string;
 
   /** @param path the page's path, because a proxy may serve several stores from one origin */
@@ -33,7 +38,8 @@ export class OpenPurchases {
   ) {
     this.prefix = `open-purchase ${path} `;
     const earlier = tabStorage.read(tabItem);
-    for (const purchase of Array.isArray(earlier) ? earlier.filter(isPurchase) : []) this.keep(purchase);
+    for (const purchase of Array.isArray(earlier) ? earlier.filter(isPurchase) : [])
+      this.keep(this.find(purchase.key) ?? { purchase, sinceMs: Date.now() });
     if (this.areSaved) tabStorage.remove(tabItem);
   }
 
@@ -42,46 +48,31 @@ export class OpenPurchases {
     return this.unsaved.size === 0;
   }
 
-  /** Returns the purchases whose keys the store still remembers, oldest first. */
-  all(): Purchase[] {
-    return this.entries().map(({ purchase }) => purchase);
+  /** Returns the purchases, newest first. */
+  all(): OpenPurchase[] {
+    const items = this.storage.keys().filter((item) => item.startsWith(this.prefix));
+    const saved = items.map((item) => this.storage.read(item)).filter(isOpenPurchase);
+    return [...saved.filter(({ purchase }) => !this.unsaved.has(purchase.key)), ...this.unsaved.values()].sort(
+      (a, b) => b.sinceMs - a.sinceMs,
+    );
   }
 
-  keep(purchase: Purchase): void {
-    const { key } = purchase;
-    const known = this.entries().find((entry) => entry.purchase.key === key);
-    if (known === undefined) this.own.add(key);
-    const entry = {
-      purchase,
-      sinceMs: known?.sinceMs ?? Date.now(),
-      isShared: known?.isShared === true || !this.own.has(key),
-    };
-    if (this.storage.write(this.prefix + key, entry)) this.unsaved.delete(key);
-    else this.unsaved.set(key, entry);
+  find(key: string): OpenPurchase | undefined {
+    return this.all().find(({ purchase }) => purchase.key === key);
   }
 
-  /**
-   * Forgets a purchase of a toy, or without a `key` all of them. With `unlessShared`, the caller knows only that its own
-   * attempts placed nothing.
-   */
-  settle(name: string, { key, unlessShared }: { readonly key?: string; readonly unlessShared?: boolean } = {}): void {
-    for (const { purchase, isShared } of this.entries()) {
-      const isMeant = purchase.name === name && (key === undefined || purchase.key === key);
-      if (isMeant && !(isShared && unlessShared === true)) this.remove(purchase);
-    }
+  keep(open: OpenPurchase): void {
+    const expired = this.all().filter((other) => !maySendAgain(other));
+    for (const { purchase } of expired.slice(expiredMax)) this.settle(purchase);
+    const { key } = open.purchase;
+    if (this.storage.write(this.prefix + key, open)) this.unsaved.delete(key);
+    else this.unsaved.set(key, open);
   }
 
-  private remove({ key }: Purchase): void {
+  /** Forgets a purchase whose outcome is definite. */
+  settle({ key }: Purchase): void {
     this.unsaved.delete(key);
     this.storage.remove(this.prefix + key);
-  }
-
-  private entries(): OpenPurchase[] {
-    const items = this.storage.keys().filter((item) => item.startsWith(this.prefix));
-    const entries = [...items.map((item) => this.storage.read(item)).filter(isOpenPurchase), ...this.unsaved.values()];
-    const oldestMs = Date.now() - keyLifetimeMs;
-    for (const { purchase, sinceMs } of entries) if (sinceMs <= oldestMs) this.remove(purchase);
-    return entries.filter(({ sinceMs }) => sinceMs > oldestMs).sort((a, b) => a.sinceMs - b.sinceMs);
   }
 }
 

@@ -1,15 +1,17 @@
 import type { OptionalContent } from '@toystore/contracts';
-import { isOpen, mayBuy, type PurchaseState } from './purchase.js';
+import { part } from './elements.js';
+import { showNotice } from './messages.js';
 
 const quantityMax = 100_000;
 
-/** The form in which a shopper chooses a quantity of one toy and buys it. */
+/** The form in which a shopper chooses a quantity of one toy. Its Buy button only opens the confirmation. */
 export class OrderForm {
   readonly element: HTMLFormElement;
   private readonly quantity: HTMLInputElement;
   private readonly buy: HTMLButtonElement;
   private readonly addNote: HTMLButtonElement;
   private readonly noteField: HTMLElement;
+  private readonly error: HTMLElement;
 
   constructor(
     template: HTMLTemplateElement,
@@ -17,20 +19,15 @@ export class OrderForm {
       name,
       stock,
       onBuy,
-    }: { readonly name: string; readonly stock: () => number; readonly onBuy: (quantity: number | undefined) => void },
+    }: { readonly name: string; readonly stock: () => number; readonly onBuy: (quantity: number) => void },
   ) {
-    const fragment = document.importNode(template.content, true);
-    const part = <T extends Element>(selector: string): T => {
-      const found = fragment.querySelector<T>(selector);
-      if (!found) throw new Error(`The page has no "${selector}".`);
-      return found;
-    };
-    this.element = part('.toy-form');
-    this.quantity = part('.quantity');
-    this.buy = part('.buy');
-    const note = part<HTMLTextAreaElement>('.note');
-    this.noteField = part('.note-field');
-    this.addNote = part('.add-note');
+    this.element = part(document.importNode(template.content, true), '.toy-form');
+    this.quantity = part(this.element, '.quantity');
+    this.buy = part(this.element, '.buy');
+    const note = part(this.element, '.note');
+    this.noteField = part(this.element, '.note-field');
+    this.addNote = part(this.element, '.add-note');
+    this.error = part(this.element, '.quantity-error');
     this.addNote.setAttribute('aria-label', `Add a note for ${name}`);
     this.addNote.addEventListener('click', () => {
       this.showNote('field');
@@ -42,13 +39,18 @@ export class OrderForm {
       [-1, `One ${name} fewer`],
       [1, `One ${name} more`],
     ] as const) {
-      const button = part(`[data-step="${by}"]`);
+      const button = part(this.element, `[data-step="${by}"]`);
       button.setAttribute('aria-label', label);
       button.addEventListener('click', () => this.step(by, stock()));
     }
+    this.quantity.addEventListener('input', () => this.chosen() !== undefined && this.showValidity('valid'));
     this.element.addEventListener('submit', (event) => {
       event.preventDefault();
-      if (this.buy.getAttribute('aria-disabled') !== 'true') onBuy(this.chosen());
+      if (this.buy.getAttribute('aria-disabled') === 'true') return;
+      const quantity = this.chosen();
+      this.showValidity(quantity === undefined ? 'invalid' : 'valid');
+      if (quantity === undefined) this.quantity.focus();
+      else onBuy(quantity);
     });
   }
 
@@ -77,21 +79,11 @@ export class OrderForm {
     this.showNote('button');
   }
 
-  show({
-    purchase,
-    isReached,
-    soldOut,
-    isRemoved,
-  }: {
-    readonly purchase: PurchaseState;
-    readonly isReached: boolean;
-    readonly soldOut: boolean;
-    readonly isRemoved: boolean;
-  }): void {
-    const blocker = isRemoved ? 'Gone' : !isReached ? 'Closed' : soldOut ? 'Sold out' : undefined;
+  show({ isReached, soldOut }: { readonly isReached: boolean; readonly soldOut: boolean }): void {
+    const blocker = !isReached ? 'Closed' : soldOut ? 'Sold out' : undefined;
     // The button uses aria-disabled, because `disabled` would make it lose the focus.
-    this.buy.setAttribute('aria-disabled', String(blocker !== undefined || !mayBuy(purchase)));
-    this.buy.textContent = isOpen(purchase) && purchase.kind !== 'unanswered' ? 'Ordering…' : (blocker ?? 'Buy');
+    this.buy.setAttribute('aria-disabled', String(blocker !== undefined));
+    this.buy.textContent = blocker ?? 'Buy';
   }
 
   /** Only `reset` hides the field for the order's note again, so the form never sends text that is hidden. */
@@ -100,20 +92,24 @@ export class OrderForm {
     this.noteField.toggleAttribute('hidden', shown !== 'field');
   }
 
-  /** Returns the entered quantity. If it is invalid, marks and focuses the field and returns undefined. */
+  /** Returns the entered quantity, or undefined if it is invalid. */
   private chosen(): number | undefined {
     const quantity = /^\d{1,6}$/.test(this.quantity.value.trim()) ? Number(this.quantity.value) : 0;
-    if (quantity >= 1 && quantity <= quantityMax) {
-      this.quantity.removeAttribute('aria-invalid');
-      return quantity;
-    }
-    this.quantity.setAttribute('aria-invalid', 'true');
-    this.quantity.focus();
-    return undefined;
+    return quantity >= 1 && quantity <= quantityMax ? quantity : undefined;
+  }
+
+  private showValidity(validity: 'valid' | 'invalid'): void {
+    const isInvalid = validity === 'invalid';
+    this.quantity.ariaInvalid = isInvalid ? 'true' : null;
+    showNotice(
+      this.error,
+      isInvalid ? { tone: 'bad', text: `Choose a whole number from 1 to ${quantityMax}.` } : undefined,
+    );
   }
 
   private step(by: number, stock: number): void {
     const current = /^\d+$/.test(this.quantity.value) ? Number(this.quantity.value) : 1;
-    this.quantity.value = String(Math.min(Math.max(1, current + by), Math.max(1, stock)));
+    this.quantity.value = String(Math.min(Math.max(1, current + by), Math.max(1, stock), quantityMax));
+    this.showValidity('valid');
   }
 }

@@ -49,6 +49,10 @@ export class Receipts {
     return this.all().filter((receipt) => receipt.storeTag === storeTag);
   }
 
+  has({ key }: Purchase): boolean {
+    return this.unsaved.has(key) || isReceipt(this.storage.read(this.prefix + key));
+  }
+
   save(receipt: Receipt): void {
     this.remove(receipt);
     for (const oldest of this.all().slice(receiptsMax - 1)) this.remove(oldest);

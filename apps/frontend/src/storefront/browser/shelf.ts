@@ -1,4 +1,4 @@
-import { RowAlignment } from './row-alignment.js';
+import { focusItem } from './elements.js';
 import { fetchShelf, type Toy, toysPerPage } from './store-api.js';
 import { type CardOptions, ToyCard } from './toy-card.js';
 import { ToySearch } from './toy-search.js';
@@ -27,13 +27,9 @@ interface ShelfElements {
  * immediately after an order.
  */
 export class Shelf {
-  /** The store's currency at the last successful poll. */
-  currency: string | undefined;
   /** Includes the cards that a search hides, so that they keep what the shopper has entered. */
   private readonly cards = new Map<string, ToyCard>();
   private shown = new Set<ToyCard>();
-  /** The cards that stay in their place for the sake of their notice, although the store no longer lists their toys. */
-  private kept: Set<ToyCard> = new Set();
   /** The position of the first toy that "Show more toys" is about to add. */
   private firstNewOffset: number | undefined;
   private loaded: { readonly toys: ToySearch<Toy>; readonly hasMore: boolean } | undefined;
@@ -42,13 +38,10 @@ export class Shelf {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private latestRequest = 0;
   private pages = 1;
-  private readonly rows: RowAlignment = new RowAlignment();
   private readonly sight = new IntersectionObserver(
     (changes) => {
-      for (const { target, isIntersecting } of changes) {
+      for (const { target, isIntersecting } of changes)
         this.cards.get((target as HTMLElement).dataset['name'] ?? '')?.showNear(isIntersecting);
-        this.rows.setNear(target as HTMLElement, isIntersecting);
-      }
     },
     // Render a toy's order form one screen before it scrolls into view, so that a keyboard user can tab to it.
     { rootMargin: '100% 0px' },
@@ -62,12 +55,11 @@ export class Shelf {
 
   start(): void {
     this.elements.list.replaceChildren(...Array.from({ length: 8 }, ghost));
-    this.rows.watch(this.elements.list);
     document.addEventListener('visibilitychange', () =>
       document.hidden ? clearTimeout(this.timer) : void this.refresh(),
     );
     this.elements.more.addEventListener('click', () => {
-      this.firstNewOffset = this.shown.size - this.kept.size;
+      this.firstNewOffset = this.shown.size;
       this.pages += 1;
       if (this.query === '') void this.refresh();
       else this.show();
@@ -91,35 +83,18 @@ export class Shelf {
     this.isReached = response.kind === 'products';
     if (response.kind === 'products') {
       this.loaded = { toys: new ToySearch(response.products), hasMore: response.hasMore };
-      this.currency = response.currency;
       this.dropUnlisted(response.products);
     }
     this.show();
-    this.showFreshness(this.isReached && this.currency !== undefined ? 'live' : 'lost');
+    this.showFreshness(response.kind === 'products' && response.currency !== undefined ? 'live' : 'lost');
     this.onRefreshed();
     const delayMs = this.pollDelayMs(response.kind === 'products' ? response.products.length : 0);
     if (!document.hidden) this.timer = setTimeout(() => void this.refresh(), delayMs);
   }
 
-  shows(name: string): boolean {
-    return this.cards.get(name)?.element.isConnected ?? false;
-  }
-
-  showPurchase(name: string): void {
-    const card = this.cards.get(name);
-    if (card && this.kept.has(card) && !card.needsAttention) this.show();
-    card?.showPurchase();
-  }
-
   private dropUnlisted(products: readonly Toy[]): void {
     const names = new Set(products.map(({ name }) => name));
-    const kept = new Set<ToyCard>();
-    for (const [name, card] of this.cards) {
-      if (names.has(name)) continue;
-      if (card.needsAttention && card.element.isConnected) kept.add(card);
-      else this.cards.delete(name);
-    }
-    this.kept = kept;
+    for (const name of this.cards.keys()) if (!names.has(name)) this.cards.delete(name);
   }
 
   private pollDelayMs(toyCount: number): number {
@@ -133,7 +108,6 @@ export class Shelf {
     this.query = query;
     this.pages = 1;
     this.firstNewOffset = undefined;
-    this.kept.clear();
     this.show();
     if (needsOtherPages) void this.refresh();
   }
@@ -171,23 +145,13 @@ export class Shelf {
       this.shown.add(card);
       if (!before.has(card)) this.sight.observe(card.element);
     }
-    const listed = [...this.shown].map(({ element }) => element);
-    for (const card of this.kept) {
-      if (card.needsAttention) {
-        // A new toy may only have pushed this one onto the next page.
-        if (this.loaded?.hasMore === false) card.showRemoved();
-        this.shown.add(card);
-      } else this.kept.delete(card);
-    }
     const leaving = new Set([...before].filter((card) => !this.shown.has(card)).map(({ element }) => element));
     this.focusNeighbour(leaving);
     for (const element of leaving) {
       this.sight.unobserve(element);
-      this.rows.setNear(element, false);
       element.remove();
     }
-    this.arrange(listed);
-    this.rows.schedule();
+    this.arrange([...this.shown].map(({ element }) => element));
     this.elements.list.setAttribute('aria-busy', 'false');
   }
 
@@ -196,7 +160,7 @@ export class Shelf {
     if (first === undefined) return;
     this.firstNewOffset = undefined;
     // The shopper may have moved on while the toys were loading.
-    if (document.activeElement === this.elements.more) focusCard(this.cardOf(first.name).element);
+    if (document.activeElement === this.elements.more) focusItem(this.cardOf(first.name).element);
   }
 
   /** If the focus is in a card that is about to be removed, gives it to the next card that stays, or else the previous. */
@@ -206,7 +170,7 @@ export class Shelf {
     const cards = [...this.elements.list.querySelectorAll<HTMLElement>('.toy')];
     const offset = cards.findIndex((card) => card === focused);
     const neighbour = [...cards.slice(offset), ...cards.slice(0, offset).reverse()].find((card) => !leaving.has(card));
-    if (neighbour) focusCard(neighbour, { preventScroll: true });
+    if (neighbour) focusItem(neighbour, { preventScroll: true });
   }
 
   /**
@@ -214,10 +178,8 @@ export class Shelf {
    * restyle thousands of them. The card with the focus is never moved, because it would lose the focus.
    */
   private arrange(cards: readonly HTMLElement[]): void {
-    const kept = new Set<Element>([...this.kept].map(({ element }) => element));
     let next = this.elements.list.firstElementChild;
     for (const card of cards) {
-      while (next !== null && kept.has(next)) next = next.nextElementSibling;
       if (card === next || card.contains(document.activeElement)) next = card.nextElementSibling;
       else this.elements.list.insertBefore(card, next);
     }
@@ -239,12 +201,6 @@ export class Shelf {
     this.elements.freshnessText.textContent =
       state === 'live' ? 'Stock is live' : 'Nothing can be bought at the moment; trying again';
   }
-}
-
-/** The card itself gets the focus. On its Buy button, the shopper's next key press would order a toy that they did not choose. */
-function focusCard(card: HTMLElement, options?: FocusOptions): void {
-  card.tabIndex = -1;
-  card.focus(options);
 }
 
 function countToys(count: number): string {

@@ -1,12 +1,5 @@
-import type {
-  OrderPlacedAnswer,
-  OrderView,
-  ProblemDetails,
-  productsPerPage,
-  ProductView,
-  StoreAnswer,
-} from '@toystore/contracts';
-import type { Offer, Purchase, PurchaseResult, RejectionReason } from './purchase.js';
+import type { OrderView, ProblemDetails, productsPerPage, ProductView, StoreAnswer } from '@toystore/contracts';
+import type { Offer } from './purchase.js';
 
 /** The number of toys in a full page of `GET /products`. */
 export const toysPerPage: typeof productsPerPage = 1_000;
@@ -22,21 +15,16 @@ export type ShelfResult =
       readonly hasMore: boolean;
     }
   | { readonly kind: 'unreachable' };
+export type OfferResult =
+  { readonly kind: 'found'; readonly offer: Offer } | { readonly kind: 'absent' | 'unreachable' };
 export type LookupResult =
   | { readonly kind: 'found'; readonly order: OrderView }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreachable' };
 
 /** This timeout exceeds the store's own deadline for an order, so that the page nearly always receives a response. */
-const orderTimeoutMs = 15_000;
+export const orderTimeoutMs = 15_000;
 const readTimeoutMs = 5_000;
-
-const rejectionReasons: Readonly<Record<string, RejectionReason>> = {
-  'urn:toystore:problem:insufficient-stock': 'insufficient_stock',
-  'urn:toystore:problem:unknown-product': 'unknown_product',
-  'urn:toystore:problem:price-too-high': 'price_too_high',
-  'urn:toystore:problem:validation-failed': 'invalid',
-};
 
 /** Identifies this tab in the store's request log. */
 const sessionId = `web-${randomKey().slice(0, 12)}`;
@@ -62,8 +50,18 @@ export async function fetchShelf(pages: number): Promise<ShelfResult> {
   }
 }
 
+/** Reads the present price of one toy. */
+export async function fetchOffer(name: string): Promise<OfferResult> {
+  const response = await send(`products/${encodeURIComponent(name)}`, { cache: 'no-cache' }, readTimeoutMs);
+  const body = response && (await jsonOf<Partial<ProblemDetails & { data: ProductView }>>(response));
+  if (body?.type?.endsWith('unknown-product')) return { kind: 'absent' };
+  const { currency } = await fetchCurrency();
+  if (body?.data === undefined || currency === undefined) return { kind: 'unreachable' };
+  return { kind: 'found', offer: { price: body.data.price, currency } };
+}
+
 /** Without a currency, `isUnknown` distinguishes a store that cannot know it from a request that failed. */
-async function fetchCurrency(): Promise<{ readonly currency: string | undefined; readonly isUnknown: boolean }> {
+export async function fetchCurrency(): Promise<{ readonly currency: string | undefined; readonly isUnknown: boolean }> {
   const response = await send('store', { cache: 'no-cache' }, readTimeoutMs);
   const body = response?.status === 200 ? await jsonOf<Partial<StoreAnswer>>(response) : undefined;
   return { currency: body?.data?.currency, isUnknown: response?.status === 503 };
@@ -84,69 +82,17 @@ export async function findOrder(number: string): Promise<LookupResult> {
   return body ? { kind: 'found', order: body.data } : { kind: 'unreachable' };
 }
 
-export async function placeOrder(
-  { key, offer, ...order }: Purchase,
-  { mayBePlaced }: { readonly mayBePlaced?: boolean } = {},
-): Promise<PurchaseResult> {
-  // `Max-Cost` has no currency, so the store cannot notice that the shopper saw another one.
-  const { currency } = await fetchCurrency();
-  if (currency === undefined) return { kind: 'not_placed', why: 'unavailable', retryAfterMs: 1000 };
-  // Without a price in this currency, the shopper has agreed to no cost. The store still returns an order that it has
-  // already placed, and otherwise responds with its price.
-  const maxCost = offer?.currency === currency ? costOf(offer, order.quantity) : '0';
-  // Only the card of release 0.10.0, which a rolling upgrade can mix with this file, starts a purchase without a price.
-  const limit: Record<string, string> = offer === undefined && mayBePlaced !== true ? {} : { 'max-cost': maxCost };
-  const response = await send(
-    'orders?include=cost,time',
-    {
-      method: 'POST',
-      headers: { 'content-type': 'application/json', 'idempotency-key': key, ...limit },
-      body: JSON.stringify(order),
-    },
-    orderTimeoutMs,
-  );
-  if (!response) return { kind: 'unknown' };
-  if (response.status === 200) {
-    const body = await jsonOf<OrderPlacedAnswer>(response);
-    if (!body) return { kind: 'unknown' };
-    return { kind: 'placed', orderNumber: body.data.order_number, cost: body.data.cost, time: body.data.time };
-  }
-  const problem = await jsonOf<ProblemDetails & { readonly price?: number }>(response);
-  const type = problem?.type ?? '';
-  if (response.status === 503 || response.status === 429) {
-    const why = response.status === 429 ? 'overloaded' : type.endsWith('no-leader') ? 'no_leader' : 'unavailable';
-    return { kind: 'not_placed', why, retryAfterMs: retryAfterMs(response) };
-  }
-  if (response.status >= 500) return { kind: 'unknown' };
-  return {
-    kind: 'refused',
-    reason: rejectionReasons[type] ?? 'other',
-    detail: problem?.detail ?? `status ${response.status}`,
-    offer: problem?.price === undefined ? undefined : { price: problem.price, currency },
-  };
-}
-
-/** Multiplies in cents, because a product of decimal fractions can be slightly too low. */
-function costOf({ price }: Offer, quantity: number): string {
-  return ((Math.round(price * 100) * quantity) / 100).toFixed(2);
-}
-
 /**
  * Sends a request. Returns undefined if no response arrived, in which case the request may or may not have been
  * handled.
  *
  * @param path relative to the page's URL, because a proxy may serve the shop under a path prefix
  */
-async function send(path: string, init: RequestInit, timeoutMs: number): Promise<Response | undefined> {
+export async function send(path: string, init: RequestInit, timeoutMs: number): Promise<Response | undefined> {
   const headers = { ...(init.headers as Record<string, string> | undefined), 'session-id': sessionId };
   return fetch(path, { ...init, headers, signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
 }
 
-async function jsonOf<T>(response: Response): Promise<T | undefined> {
+export async function jsonOf<T>(response: Response): Promise<T | undefined> {
   return (response.json() as Promise<T>).catch(() => undefined);
-}
-
-function retryAfterMs(response: Response): number {
-  const seconds = Number(response.headers.get('retry-after'));
-  return Number.isFinite(seconds) && seconds > 0 ? Math.min(seconds, 30) * 1000 : 1000;
 }

@@ -1,0 +1,14 @@
+/** A browser's `Storage`. As in a browser, the items are the object's own properties. */
+export class MemoryStorage {
+  getItem(key: string): string | null {
+    return (Reflect.get(this, key) as string | undefined) ?? null;
+  }
+
+  setItem(key: string, value: string): void {
+    Reflect.set(this, key, value);
+  }
+
+  removeItem(key: string): void {
+    Reflect.deleteProperty(this, key);
+  }
+}
