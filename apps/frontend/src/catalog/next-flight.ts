@@ -15,16 +15,22 @@ export class NextFlight<T> {
   private running: Promise<T> | undefined;
   private next: Promise<T> | undefined;
 
-  constructor(private readonly start: () => Promise<T>) {}
+  /** @param delayMs how long the next flight must stay queued; callers that arrive meanwhile join it */
+  constructor(
+    private readonly start: () => Promise<T>,
+    private readonly delayMs: () => number = () => 0,
+  ) {}
 
   run(): Promise<T> {
-    if (!this.running) return this.launch();
+    if (!this.running && !this.next && this.delayMs() === 0) return this.launch();
     this.next ??= this.after(this.running);
     return this.next;
   }
 
-  private async after(flight: Promise<T>): Promise<T> {
+  private async after(flight: Promise<T> | undefined): Promise<T> {
     await Promise.allSettled([flight]);
+    const delayMs = this.delayMs();
+    if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs));
     this.next = undefined;
     return this.launch();
   }

@@ -1,0 +1,31 @@
+/** Rebuilding this many toys takes about 60 ms of CPU time in the catalog and the frontend together. */
+const toysPerSecond = 20_000;
+/** Enough for the longest list and all its pages, so that no reader waits after a single write. */
+const burstMs = 1000;
+/** A list of up to this many toys costs about as much as any other request. */
+const shortListToysMax = 250;
+
+/**
+ * Limits the rate at which long lists are rebuilt. Every sale outdates every list, so a client that polls one would
+ * otherwise keep the event loop busy, and orders would wait for it.
+ *
+ * All lists share the budget, but a list waits only until the rebuilds up to its own last one are paid for. A list that
+ * is read now and then therefore never waits for one that is polled. Each list exceeds the burst by at most one rebuild,
+ * so no delay is longer than the cost of the whole list and all its pages.
+ */
+export class RebuildBudget {
+  /** By page number. The times are those of `performance.now()`. */
+  private readonly paidAtMs = new Map<number | undefined, number>();
+
+  /** Records that a list was rebuilt. */
+  charge(page: number | undefined, { toyCount }: { readonly toyCount: number }): void {
+    if (toyCount <= shortListToysMax) return;
+    const startMs = Math.max(performance.now(), ...this.paidAtMs.values());
+    this.paidAtMs.set(page, startMs + (1000 * toyCount) / toysPerSecond);
+  }
+
+  /** How long the next read of a list must wait. */
+  delayMs(page: number | undefined): number {
+    return Math.max(0, (this.paidAtMs.get(page) ?? 0) - burstMs - performance.now());
+  }
+}
