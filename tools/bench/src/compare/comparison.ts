@@ -21,6 +21,7 @@ export const budgets = {
   orders: { kind: 'at least', ratio: 0.8 },
   reads: { kind: 'at least', ratio: 0.95 },
   shopping: { kind: 'at least', ratio: 0.8 },
+  lists: { kind: 'at least', ratio: 0.8 },
   hits: { kind: 'at most', ratio: 1.05 },
   experiment: { kind: 'at most', ratio: 1.2 },
   startup: { kind: 'at most', ratio: 1.5 },

@@ -14,6 +14,7 @@ import { labMainOf, type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
 import { experiment } from './experiment.js';
 import { hits } from './hits.js';
+import { lists } from './lists.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
 import { outageSeconds } from './outage.js';
 import { shopping } from './shopping.js';
@@ -22,6 +23,7 @@ export const measureNames = [
   'orders',
   'reads',
   'shopping',
+  'lists',
   'hits',
   'experiment',
   'startup',
@@ -42,6 +44,7 @@ export const measures: Readonly<Record<MeasureName, Measure>> = {
   orders,
   reads,
   shopping,
+  lists,
   hits,
   experiment,
   startup,
