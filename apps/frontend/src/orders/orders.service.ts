@@ -13,6 +13,7 @@ import { SubmitOrder } from '@toystore/domain/frontend';
 import { type LogFacts, ProblemError } from '@toystore/service';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { ORDER_GROUP, type OrderGroup } from '../nomination/nomination.module.js';
+import { RebuildBudget } from '../products/rebuild-budget.js';
 import { SuggestionsService } from '../products/suggestions.service.js';
 import { unknownProduct } from '../products/unknown-product.js';
 import { OrderMetrics } from './order-metrics.js';
@@ -29,13 +30,14 @@ export class OrdersService {
     @Inject(ORDER_GROUP) private readonly group: OrderGroup,
     private readonly suggestions: SuggestionsService,
     private readonly metrics: OrderMetrics,
+    private readonly rebuilds: RebuildBudget,
     @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,
   ) {}
 
   /** Resolves when the order is durable. It is placed at most once for its key, however often this is called. */
   async place(order: OrderRequest, annotate?: Annotate): Promise<OrderPlaced> {
     const startedAt = performance.now();
-    const settled = await this.submitOrder.execute(order);
+    const settled = await this.rebuilds.during(this.submitOrder.execute(order));
     this.metrics.record(settled, performance.now() - startedAt);
     const { outcome, attempts, leader } = settled;
     annotate?.({ outcome: outcome.kind, leader: leader?.id, term: leader?.term, attempts });

@@ -3,6 +3,7 @@ import { ConnectionFailedError, type ProductList } from '@toystore/contracts';
 import { CatalogReader, pagesMax } from '../catalog/catalog-reader.js';
 import { MemoryCatalog } from '../testing/public-app.js';
 import { ProductLists } from './product-lists.js';
+import { RebuildBudget } from './rebuild-budget.js';
 
 type Pages = readonly (number | undefined)[];
 
@@ -12,16 +13,18 @@ const tickMs = 10;
 /** Ends a test early that would otherwise rebuild thousands of lists before it fails. */
 const rebuildsInTestMax = 150;
 
-/** A store on a manual clock. The quantity of its first toy is the number of writes so far. */
+/** A store on a manual clock, with an order in flight. The quantity of its first toy is the number of writes so far. */
 class Store {
   readonly catalog = new MemoryCatalog();
-  readonly lists = new ProductLists(new CatalogReader(this.catalog));
+  readonly budget = new RebuildBudget();
+  readonly lists = new ProductLists(new CatalogReader(this.catalog), this.budget);
   writeCount = 0;
   staleCount = 0;
   longestWaitMs = 0;
   private readonly writeCounts = new WeakMap<Buffer, number>();
 
   constructor(toyCount: number) {
+    void this.budget.during(new Promise(() => undefined));
     for (let number = 0; number < toyCount; number++) this.catalog.set(`toy ${number}`, { priceCents: 1, quantity: 0 });
   }
 
@@ -139,7 +142,7 @@ describe('ProductLists during continuous writes', () => {
   });
 });
 
-describe('ProductLists in an idle store', () => {
+describe('ProductLists between writes', () => {
   it('delays no read of the longest list or of its pages, before or after a write', async () => {
     const store = new Store(10_000);
     const reads = Array.from({ length: 5 }, () => [...wholeList, ...allPages]).flat();

@@ -22,9 +22,11 @@ export class ProductLists {
   /** By page number. Concurrent callers that want the same page share a request. */
   private readonly flights = new Map<number | undefined, NextFlight<CurrentList | Unavailable>>();
   private readonly latest = new Map<number | undefined, CurrentList>();
-  private readonly budget = new RebuildBudget();
 
-  constructor(private readonly catalog: CatalogReader) {}
+  constructor(
+    private readonly catalog: CatalogReader,
+    private readonly budget: RebuildBudget,
+  ) {}
 
   /** @param page from 1 to `pagesMax`; if omitted, the list has all products */
   current(page?: number): Promise<CurrentList | Unavailable> {

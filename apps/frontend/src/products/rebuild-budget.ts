@@ -1,3 +1,5 @@
+import { Injectable } from '@nestjs/common';
+
 /** Rebuilding this many toys takes about 60 ms of CPU time in the catalog and the frontend together. */
 const toysPerSecond = 20_000;
 /** Enough for the longest list and all its pages, so that no reader waits after a single write. */
@@ -6,20 +8,32 @@ const burstMs = 1000;
 const shortListToysMax = 250;
 
 /**
- * Limits the rate at which long lists are rebuilt. Every sale outdates every list, so a client that polls one would
- * otherwise keep the event loop busy, and orders would wait for it.
+ * Limits the rate at which long lists are rebuilt while orders are in flight. Every sale outdates every list, so a client
+ * that polls one would otherwise keep the event loop busy, and orders would wait for it.
  *
  * All lists share the budget, but a list waits only until the rebuilds up to its own last one are paid for. A list that
  * is read now and then therefore never waits for one that is polled. Each list exceeds the burst by at most one rebuild,
  * so no delay is longer than the cost of the whole list and all its pages.
  */
+@Injectable()
 export class RebuildBudget {
   /** By page number. The times are those of `performance.now()`. */
-  private readonly paidAtMs = new Map<number | undefined, number>();
+  private readonly paidAtMs: Map<number | undefined, number> = new Map();
+  private orderCount: number = 0;
 
-  /** Records that a list was rebuilt. */
+  /** Counts an order as in flight until it settles. */
+  async during<T>(order: Promise<T>): Promise<T> {
+    this.orderCount += 1;
+    try {
+      return await order;
+    } finally {
+      this.orderCount -= 1;
+    }
+  }
+
+  /** Records that a list was rebuilt. A rebuild that delays no order is free. */
   charge(page: number | undefined, { toyCount }: { readonly toyCount: number }): void {
-    if (toyCount <= shortListToysMax) return;
+    if (this.orderCount === 0 || toyCount <= shortListToysMax) return;
     const startMs = Math.max(performance.now(), ...this.paidAtMs.values());
     this.paidAtMs.set(page, startMs + (1000 * toyCount) / toysPerSecond);
   }

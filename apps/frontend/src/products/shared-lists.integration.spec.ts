@@ -2,9 +2,11 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import type { NestInterceptor } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { ConnectionFailedError, type ProductList } from '@toystore/contracts';
+import { SubmitOrder } from '@toystore/domain/frontend';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { map } from 'rxjs';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
+import { RebuildBudget } from './rebuild-budget.js';
 
 let catalog: MemoryCatalog;
 let application: NestFastifyApplication;
@@ -42,6 +44,38 @@ it('writes a long list in slices, so that the send timeout sees the progress of 
   expect([Math.max(...sizes), response.json<ProductList>().data.length]).toEqual([64 * 1024, 5000]);
   for (const { headers } of [response, head])
     expect(Number(headers['content-length'])).toBe(response.rawPayload.length);
+});
+
+it.each([
+  ['delays a client that keeps reading a long list while orders are in flight', true],
+  ['does not delay a client that reads a long list after each of its orders', false],
+])('%s', async (_case, isConcurrent) => {
+  application = await publicApp({ catalog });
+  const execute = jest.spyOn(application.get(SubmitOrder), 'execute');
+  const outcome = { kind: 'placed', orderNumber: 0, replayed: false };
+  // With a constant clock, the budget does not recover.
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
+
+  try {
+    for (let count = 0; count < 14; count++) {
+      let ordering: Promise<unknown> | undefined;
+      const finish = await new Promise<() => void>((started) => {
+        execute.mockImplementation(() => new Promise((resolve) => started(() => resolve({ outcome } as never))));
+        ordering = application
+          .inject({ method: 'POST', url: '/orders', payload: { name: 'toy 0', quantity: 1 } })
+          .then((response) => response);
+      });
+      sell();
+      if (isConcurrent) await firstToy();
+      finish();
+      await ordering;
+      await firstToy();
+    }
+
+    expect(application.get(RebuildBudget).delayMs(undefined) > 0).toBe(isConcurrent);
+  } finally {
+    clock.mockRestore();
+  }
 });
 
 describe.each(['/products', '/products?page=1'])('the readers of %s', (url) => {
