@@ -50,7 +50,7 @@ export function trafficFigures({ orders, reads, tickMs, p50Ms, p99Ms, totals }: 
     {
       name: 'longest order gap',
       value: seconds(totals.longestSilenceMs),
-      term: 'The longest time between two acknowledged orders since the shoppers started',
+      term: 'The longest time without an acknowledged order while the shoppers were running',
     },
   ];
 }

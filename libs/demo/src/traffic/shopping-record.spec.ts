@@ -63,6 +63,37 @@ describe("ShoppingRecord, the statistics of the demo's simulated traffic", () =>
 
     expect(view.reads).toHaveLength(300);
     expect(view.reads.at(-1)).toBe(1);
-    expect(view.totals.longestSilenceMs).toBe(50);
+    expect(view.totals.longestSilenceMs).toBe(3_600_045);
+  });
+
+  it('counts an outage that is open when the traffic ends, but not the time until its orders are acknowledged', () => {
+    const record = new ShoppingRecord(0);
+    orders(record, 0, 1_000);
+    record.note({ kind: 'kill', text: 'catalog killed', fromMs: 1_000, doneMs: 1_010 });
+    record.end(7_955);
+    const atEnd = record.view(7_955);
+
+    record.acknowledged({ sentAtMs: 7_900, atMs: 15_000 });
+    record.queried(15_000);
+    record.end(16_000);
+
+    expect(atEnd).toMatchObject({ marks: [{ silentMs: 6_955 }], totals: { orders: 20, longestSilenceMs: 7_000 } });
+    expect(record.view(20_000)).toEqual({ ...atEnd, totals: { ...atEnd.totals, orders: 21, reads: 1 } });
+  });
+
+  it('counts an outage that began before the traffic, from the start of the traffic', () => {
+    const record = new ShoppingRecord(0);
+    record.expectOrders(0);
+    record.end(7_000);
+
+    expect(record.view(9_000).totals.longestSilenceMs).toBe(7_000);
+  });
+
+  it('reports no outage for traffic without orders', () => {
+    const record = new ShoppingRecord(0);
+    record.queried(50);
+    record.end(7_000);
+
+    expect(record.view(9_000).totals.longestSilenceMs).toBe(0);
   });
 });

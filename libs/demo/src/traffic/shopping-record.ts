@@ -36,7 +36,8 @@ export class ShoppingRecord {
   private readonly actions: RecordedAction[] = [];
   private tick: Tick = emptyTick();
   private tickEndMs: number;
-  private lastOrderAtMs: number | undefined;
+  /** The time of the last acknowledgement or, before the first one, the time from which orders are expected. */
+  private gapFromMs: number | undefined;
   private endedAtMs: number | undefined;
   private orders = 0;
   private reads = 0;
@@ -48,14 +49,20 @@ export class ShoppingRecord {
     this.tickEndMs = startedAtMs + tickMs;
   }
 
+  /** Starts the first gap, because the store may be unavailable before it has acknowledged any order. */
+  expectOrders(fromMs: number): void {
+    this.gapFromMs = fromMs;
+  }
+
   acknowledged({ sentAtMs, atMs }: { readonly sentAtMs: number; readonly atMs: number }): void {
+    this.orders += 1;
+    if (this.endedAtMs !== undefined) return;
     this.closeTicks(atMs);
     this.tick.orders += 1;
-    this.orders += 1;
     this.recent.push({ atMs, tookMs: atMs - sentAtMs });
-    const before = this.lastOrderAtMs ?? atMs;
+    const before = this.gapFromMs ?? atMs;
     this.longestSilenceMs = Math.max(this.longestSilenceMs, atMs - before);
-    this.lastOrderAtMs = atMs;
+    this.gapFromMs = atMs;
     for (const action of this.actions) {
       if (!action.isSilent || atMs < action.fromMs) continue;
       action.silentMs = Math.max(action.silentMs, atMs - Math.max(before, action.fromMs));
@@ -65,9 +72,10 @@ export class ShoppingRecord {
   }
 
   queried(atMs: number): void {
+    this.reads += 1;
+    if (this.endedAtMs !== undefined) return;
     this.closeTicks(atMs);
     this.tick.reads += 1;
-    this.reads += 1;
   }
 
   notPlaced(): void {
@@ -79,15 +87,14 @@ export class ShoppingRecord {
     this.actions.push({
       ...action,
       silentMs: 0,
-      isSilent: harmful.has(action.kind) && this.lastOrderAtMs !== undefined,
+      isSilent: harmful.has(action.kind) && this.gapFromMs !== undefined,
     });
     if (this.actions.length > marksMax) this.actions.shift();
   }
 
-  /** Stops recording. The statistics do not change afterwards. */
+  /** Stops the clock, which also ends an open outage. Later responses only add to the numbers of orders and reads. */
   end(atMs: number): void {
-    this.closeTicks(atMs);
-    this.endedAtMs = atMs;
+    this.endedAtMs ??= atMs;
   }
 
   view(
@@ -96,7 +103,7 @@ export class ShoppingRecord {
     const atMs = this.endedAtMs ?? nowMs;
     this.closeTicks(atMs);
     const { ticks, orders, reads, unplaced } = this;
-    const openOutageMs = this.lastOrderAtMs === undefined ? 0 : atMs - this.lastOrderAtMs;
+    const openOutageMs = this.gapFromMs === undefined ? 0 : atMs - this.gapFromMs;
     return {
       tickMs,
       orders: ticks.map((tick) => tick.orders),
@@ -108,17 +115,14 @@ export class ShoppingRecord {
         orders,
         reads,
         unplaced,
-        // The time after the traffic has ended does not count as an outage.
-        longestSilenceMs: Math.round(
-          this.endedAtMs === undefined ? Math.max(this.longestSilenceMs, openOutageMs) : this.longestSilenceMs,
-        ),
+        longestSilenceMs: Math.round(Math.max(this.longestSilenceMs, openOutageMs)),
       },
     };
   }
 
   private markOf({ kind, text, fromMs, silentMs, isSilent }: RecordedAction, atMs: number): TrafficMark {
-    const mayCauseOutage = harmful.has(kind) && this.lastOrderAtMs !== undefined;
-    const untilNowMs = isSilent ? atMs - Math.max(fromMs, this.lastOrderAtMs ?? fromMs) : 0;
+    const mayCauseOutage = harmful.has(kind) && this.gapFromMs !== undefined;
+    const untilNowMs = isSilent ? atMs - Math.max(fromMs, this.gapFromMs ?? fromMs) : 0;
     return {
       kind,
       text,

@@ -60,6 +60,7 @@ export class Shopping {
     // Every request in flight adds an abort listener.
     setMaxListeners(2 * inFlightMax, this.giveUp.signal);
     this.record = new ShoppingRecord(this.startedAtMs);
+    if (wish.orderShare > 0) this.record.expectOrders(this.startedAtMs);
     this.transports = urls.map(
       (baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: 2 * inFlightMax }),
     );
@@ -69,7 +70,7 @@ export class Shopping {
 
   get remainingMs(): number {
     if (this.stop.signal.aborted) return 0;
-    return Math.max(0, Math.round(this.startedAtMs + this.wish.seconds * 1_000 - performance.now()));
+    return Math.max(0, Math.round(this.endsAtMs - performance.now()));
   }
 
   /** Whether the simulated shoppers are still sending new requests. */
@@ -84,12 +85,17 @@ export class Shopping {
   /** Stops sending new requests, and lets those in flight complete. */
   close(): void {
     this.stop.abort();
+    this.record.end(Math.min(performance.now(), this.endsAtMs));
   }
 
   /** Stops sending new requests, and aborts those in flight. */
   abandon(): void {
-    this.stop.abort();
+    this.close();
     this.giveUp.abort();
+  }
+
+  private get endsAtMs(): number {
+    return this.startedAtMs + this.wish.seconds * 1_000;
   }
 
   private async shop(): Promise<void> {
@@ -106,7 +112,7 @@ export class Shopping {
       }
       await sleep(arrivalPollMs);
     }
-    this.record.end(performance.now());
+    this.close();
     await Promise.all([...this.orders, ...this.reads]);
     await Promise.all(this.transports.map((transport) => transport.close()));
   }
