@@ -2,8 +2,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { problemTypeUri } from '@toystore/contracts';
+import { problemTypeUri, publicRoutes } from '@toystore/contracts';
 import { Shopping } from './shopping.js';
 
 it('the simulated shoppers order another toy when the chosen toy has been removed from the catalog', async () => {
@@ -62,3 +63,70 @@ it.each([
   },
   60_000,
 );
+
+/** A frontend that can be killed, paused and brought back. It counts the reads and the orders that it serves. */
+async function startFrontend() {
+  const toy = { name: 'tux', price: 1, quantity: 9 };
+  const served = { GET: 0, POST: 0 };
+  const frontend = { state: 'running' as 'running' | 'killed' | 'paused', served, waiting: 0 };
+  const server = createServer(async ({ method, url, socket }, response) => {
+    if (frontend.state === 'killed') socket.destroy();
+    const isShopper = Number(url !== publicRoutes.live);
+    frontend.waiting += isShopper;
+    while (frontend.state === 'paused' && !socket.destroyed) await sleep(10);
+    frontend.waiting -= isShopper;
+    if (socket.destroyed) return;
+    if (method === 'POST' || url === '/products/tux') served[method as 'GET' | 'POST'] += 1;
+    const data = method === 'POST' ? { order_number: 0 } : url === '/products/tux' ? toy : [toy];
+    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ data }));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return Object.assign(frontend, { server, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+}
+
+it.each([
+  ['first', 'killed'],
+  ['second', 'killed'],
+  ['first', 'paused'],
+  ['second', 'paused'],
+] as const)(
+  'the simulated shoppers move all reads and orders away from the %s frontend while it is %s, and back afterwards',
+  async (which, state) => {
+    const [first, second] = [await startFrontend(), await startFrontend()];
+    const [victim, other] = which === 'first' ? [first, second] : [second, first];
+    const shopping = new Shopping([first.url, second.url], { perSecond: 40, orderShare: 0.5, seconds: 50 });
+    const untilServedBy = async ({ served }: typeof first): Promise<void> => {
+      Object.assign(served, { GET: 0, POST: 0 });
+      while (shopping.isOpen && Math.min(served.GET, served.POST) < 10) await sleep(10);
+    };
+
+    await untilServedBy(victim);
+    victim.state = state;
+    await untilServedBy(other);
+    // The requests that were waiting at the victim must move as well.
+    while (shopping.isOpen && victim.waiting > 0) await sleep(10);
+    victim.state = 'running';
+    await untilServedBy(victim);
+    const hasServedAll = shopping.isOpen;
+    shopping.close();
+    await shopping.finished;
+    for (const { server } of [first, second]) server.close().closeAllConnections();
+
+    const { orders, reads, unplaced } = shopping.record.view(performance.now()).totals;
+    expect({ hasServedAll, unplaced }).toEqual({ hasServedAll: true, unplaced: 0 });
+    // Reads and orders alternate, so their numbers differ by more only if requests were dropped.
+    expect(Math.abs(reads - orders)).toBeLessThanOrEqual(2);
+  },
+  90_000,
+);
+
+it('the simulated shoppers count an outage that lasts from their start until they stop', async () => {
+  const frontend = await startFrontend();
+  frontend.state = 'paused';
+
+  const shopping = new Shopping([frontend.url], { perSecond: 40, orderShare: 0.5, seconds: 1 });
+  await shopping.finished;
+  frontend.server.close().closeAllConnections();
+
+  expect(shopping.record.view(performance.now()).totals.longestSilenceMs).toBe(1_000);
+}, 60_000);

@@ -1,15 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type OrderOutcome,
-  type OrderRequest,
-  StoreClient,
-  type TrafficSettings,
-  UndiciTransport,
-  type OrderContent,
-} from '@toystore/contracts';
+import type { OrderContent, OrderRequest, TrafficSettings } from '@toystore/contracts';
 import { arrivedAfter, isOrder } from './arrivals.js';
+import { FrontendPool } from './frontend-pool.js';
 import { ShoppingRecord } from './shopping-record.js';
 
 /** The value of `AcknowledgedOrder.source` for the orders of the simulated shoppers. */
@@ -35,7 +28,7 @@ const retryableOutcomes: ReadonlySet<string> = new Set(['outcome_unknown', 'no_l
 
 /**
  * Simulated shoppers that send requests at a constant rate, regardless of the store's latency. An order without a final
- * outcome is retried with the same key at the next frontend. The shoppers stop after the requested duration.
+ * outcome is retried with the same key, at any frontend. The shoppers stop after the requested duration.
  */
 export class Shopping {
   readonly acknowledged: AcknowledgedOrder[] = [];
@@ -43,28 +36,21 @@ export class Shopping {
   readonly startedAtMs = performance.now();
   /** Resolves when the traffic has ended and every request has completed or timed out. Never rejects. */
   readonly finished: Promise<void>;
-  private readonly transports: readonly UndiciTransport[];
-  private readonly stores: readonly StoreClient[];
+  private readonly frontends: FrontendPool;
   private readonly stop = new AbortController();
   private readonly giveUp = new AbortController();
   private readonly orders = new Set<Promise<void>>();
   private readonly reads = new Set<Promise<void>>();
   private readonly soldOutAtMs = new Map<string, number>();
   private toys: readonly string[] = [];
-  private turn = 0;
 
   constructor(
     urls: readonly string[],
     readonly wish: TrafficSettings,
   ) {
-    // Every request in flight adds an abort listener.
-    setMaxListeners(2 * inFlightMax, this.giveUp.signal);
     this.record = new ShoppingRecord(this.startedAtMs);
     if (wish.orderShare > 0) this.record.expectOrders(this.startedAtMs);
-    this.transports = urls.map(
-      (baseUrl) => new UndiciTransport({ baseUrl, receiver: 'store', connections: 2 * inFlightMax }),
-    );
-    this.stores = this.transports.map((transport) => new StoreClient(transport, { sessionId: 'lab-shoppers' }));
+    this.frontends = new FrontendPool(urls, { inFlightMax: 2 * inFlightMax, signal: this.giveUp.signal });
     this.finished = this.shop();
   }
 
@@ -114,18 +100,19 @@ export class Shopping {
     }
     this.close();
     await Promise.all([...this.orders, ...this.reads]);
-    await Promise.all(this.transports.map((transport) => transport.close()));
+    await this.frontends.close();
   }
 
   private async fetchToys(): Promise<readonly string[]> {
-    const response = await this.next().products({ deadlineMs: 2_000 }).catch(ignoreFailure);
+    const response = await this.frontends.send((shop, signal) => shop.products({ deadlineMs: 2_000, signal }));
     return response?.kind === 'products' ? response.products.map(({ name }) => name) : [];
   }
 
   private async queryProduct(): Promise<void> {
-    const response = await this.next()
-      .product(this.anyToy(), { deadlineMs: callDeadlineMs, signal: this.giveUp.signal })
-      .catch(ignoreFailure);
+    const toy = this.anyToy();
+    const response = await this.frontends.send((shop, signal) =>
+      shop.product(toy, { deadlineMs: callDeadlineMs, signal }),
+    );
     if (response?.kind === 'product') this.record.queried(performance.now());
   }
 
@@ -133,7 +120,9 @@ export class Shopping {
     const sentAtMs = performance.now();
     let request: OrderRequest = { name: this.anyToy(), quantity: 1, key: randomUUID() };
     while (!this.giveUp.signal.aborted && performance.now() - sentAtMs < callDeadlineMs) {
-      const response = await this.placeOrder(request);
+      const response = await this.frontends.send((shop, signal) =>
+        shop.placeOrder({ ...request, deadlineMs: callDeadlineMs, signal }),
+      );
       if (response?.kind === 'placed') {
         this.acknowledged.push({ ...request, number: response.orderNumber, source: shoppersName });
         this.record.acknowledged({ sentAtMs, atMs: performance.now() });
@@ -155,19 +144,6 @@ export class Shopping {
     this.record.notPlaced();
   }
 
-  private placeOrder(request: OrderRequest): Promise<OrderOutcome | undefined> {
-    const options = { deadlineMs: callDeadlineMs, signal: this.giveUp.signal };
-    return this.next()
-      .placeOrder({ ...request, ...options })
-      .catch(ignoreFailure);
-  }
-
-  /** Returns the client of the next frontend, round-robin. */
-  private next(): StoreClient {
-    this.turn += 1;
-    return this.stores[this.turn % this.stores.length] as StoreClient;
-  }
-
   /** Picks a random toy, preferring those that have not recently been sold out. */
   private anyToy(): string {
     const sinceMs = performance.now() - soldOutMs;
@@ -175,10 +151,4 @@ export class Shopping {
     const toys = offered.length > 0 ? offered : this.toys;
     return toys[Math.floor(Math.random() * toys.length)] as string;
   }
-}
-
-/** Ignores a failed request. Failures are expected while processes are killed, and are recorded as an outage. */
-function ignoreFailure(error: unknown): undefined {
-  if (error instanceof Error) return undefined;
-  throw error;
 }
