@@ -1,5 +1,7 @@
+import type { FaultRequest } from '@toystore/contracts';
 import { counted } from '../counted.js';
 import type { FaultedProcess } from '../faults/process-faults.js';
+import type { ServiceStatus } from '../observation/status-report.js';
 
 export function faultLines({ name, pid, faults }: FaultedProcess): string {
   const armed = faults.armed.map((fault) => `  ${Object.values(fault).join(' ')}`);
@@ -17,4 +19,17 @@ export function faultLines({ name, pid, faults }: FaultedProcess): string {
     `  so far: ${done.length === 0 ? 'nothing' : done.join(', ')}`,
     ...(armed.length === 0 ? [] : [`To clear the faults: npm run lab -- fault ${name} clear`]),
   ].join('\n');
+}
+
+export function armedLines(services: readonly ServiceStatus[]): readonly string[] {
+  const lines = services.flatMap(({ name, armed = [] }) =>
+    armed.map((fault) => `Armed in ${name}: ${describeFault(fault)}.`),
+  );
+  return lines.length === 0 ? [] : [...lines, 'To disarm every fault: npm run lab -- mend'];
+}
+
+/** Formats a fault as the arguments of the `fault` command that arm it. */
+function describeFault({ kind, ...settings }: FaultRequest): string {
+  const options = Object.entries(settings).filter(([, value]) => value !== undefined);
+  return [kind, ...options.map(([name, value]) => `--${name} ${value}`)].join(' ');
 }

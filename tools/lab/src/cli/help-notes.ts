@@ -52,6 +52,7 @@ It also has "ordersRefused" while the store rejects orders, and "ordersUnknown" 
 determine that. A process that cannot write its log has "storage": full, or missing if its files
 were deleted, moved or replaced.
 "slow":[{"name","roundTripMs","to"}] lists the members whose round trips take 100 ms or more.
+A process with armed faults has "armed":[{"kind",…}], with the options of the fault command.
 A frontend has "reachesLeader", and its "obstacle" lists its failing checks. A member has "sharesLog"
 on PostgreSQL or etcd, and "origin" between an import and joining its group.
 
@@ -206,7 +207,7 @@ Removed toys do not count towards the limit of 10,000 toys, and have a separate 
 
 JSON output: {"before","replayed","endedRollback"}`,
 
-  mend: 'JSON output: {"resumed":[{"name","pid"}],"started":[…]}',
+  mend: 'JSON output: {"resumed":[{"name","pid"}],"started":[…]}, and "disarmed":[…] if faults were armed.',
 
   export: `The file starts with a line of JSON that describes the store. For each group (orders and catalog),
 it then has a line with the size in "bytes", followed by the group's state. The last line has the

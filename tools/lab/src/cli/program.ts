@@ -229,10 +229,14 @@ export function labProgram(ports: ProgramPorts): Command {
       );
     });
   addToysCommand(program, { command: clientCommandIn, send, print });
-  clientCommand('mend', 'start all dead processes, resume all paused processes and heal all partitions').action(
+  clientCommand('mend', 'start dead processes, resume paused ones, heal partitions and disarm faults').action(
     (options: ClientOptions) =>
-      sendAndPrint<HealReport>(options, { kind: 'mend' }, ({ resumed, started }) =>
-        [...resumed.map(({ name }) => `${name} was resumed.`), startedLines(started)].join('\n'),
+      sendAndPrint<HealReport>(options, { kind: 'mend' }, ({ resumed, disarmed = [], started }) =>
+        [
+          ...resumed.map(({ name }) => `${name} was resumed.`),
+          ...disarmed.map(({ name }) => `The faults of ${name} were disarmed.`),
+          startedLines(started),
+        ].join('\n'),
       ),
   );
   addMovingCommands(program, { ...ports, command: clientCommandIn, send, print, wholeNumber });

@@ -8,6 +8,7 @@ import { differenceLines } from '../observation/shop-settings.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 import { isUnfinished } from '../verification/violation.js';
+import { armedLines } from './fault-lines.js';
 
 const hashDigitsShown = 12;
 
@@ -66,6 +67,7 @@ export function statusTable(report: StatusReport): string {
     ...(ordersRefused === undefined ? [] : [`Orders are refused: ${ordersRefused}.`]),
     ...writeBlockerLines(services.filter(({ storage }) => storage !== 'missing')),
     ...lostFilesLines(services),
+    ...armedLines(services),
     ...(cut.length === 0 ? [] : [cutLines({ cut })]),
   ];
   return [rendered, ...notes].join('\n');

@@ -18,7 +18,7 @@ export type LabCommand =
   | { readonly kind: 'pause'; readonly name: string }
   | { readonly kind: 'resume'; readonly name: string }
   | ({ readonly kind: 'cut' } & Cut)
-  /** Starts dead processes, resumes paused ones and heals all partitions. */
+  /** Starts dead processes, resumes paused ones, heals all partitions and disarms all faults. */
   | { readonly kind: 'mend' }
   /** Returns the supervisor's own view of the processes and the simulated shoppers, without querying the store. */
   | { readonly kind: 'watch' }

@@ -21,7 +21,7 @@ export interface FaultedProcess {
 export type FaultCommand = Fault | { readonly kind: 'show' } | { readonly kind: 'clear' };
 
 /** The deadline is generous, because a fault that is already armed may slow the process down. */
-const deadlineMs = 5_000;
+const deadlineMsDefault = 5_000;
 
 /** Validates a received fault request. Throws a `LabError` that describes what is wrong with it. */
 export function parseFaultCommand(order: Readonly<Record<string, unknown>>): FaultCommand {
@@ -39,6 +39,7 @@ export async function sendFaultCommand(
   supervised: SupervisedService,
   peer: ServicePeer,
   request: FaultCommand,
+  deadlineMs = deadlineMsDefault,
 ): Promise<FaultedProcess> {
   const { name, pid, state, spec } = supervised;
   if (spec.kind === 'frontend')
@@ -48,7 +49,8 @@ export async function sendFaultCommand(
   if (state === 'dead') throw new LabError('already-dead', `${name} is dead. Start it: npm run lab -- start ${name}`);
   if (state === 'paused')
     throw new LabError('already-paused', `${name} is paused (pid ${pid}). Resume it: npm run lab -- resume ${name}`);
-  const result = await send(new FaultClient(peer.transport, spec.nodeId), request).catch((cause: unknown) => {
+  const client = new FaultClient(peer.transport, spec.nodeId);
+  const result = await send(client, request, deadlineMs).catch((cause: unknown) => {
     throw new LabError(
       'no-answer',
       `${name} did not respond: ${messageOf(cause)}. To see which faults are armed: npm run lab -- fault ${name} show`,
@@ -68,7 +70,7 @@ export async function sendFaultCommand(
   }
 }
 
-function send(client: FaultClient, request: FaultCommand): Promise<FaultResult> {
+function send(client: FaultClient, request: FaultCommand, deadlineMs: number): Promise<FaultResult> {
   switch (request.kind) {
     case 'show':
       return client.report({ deadlineMs });

@@ -67,7 +67,7 @@ const killBeforeResponse: Breakage = {
 const repair: Breakage = {
   key: 'm',
   title: 'Repair everything',
-  what: 'Starts dead processes, resumes paused ones and heals partitions. Replicas that fell behind catch up.',
+  what: 'Starts dead processes, resumes paused ones, heals partitions and disarms faults. Replicas that fell behind catch up.',
   command: 'npm run lab -- mend',
   order: { kind: 'mend' },
 };

@@ -1,4 +1,5 @@
 import type { MemberDelays } from '@quorumkit/leader/internal';
+import type { FaultRequest } from '@toystore/contracts';
 import type { Cut } from '../network/link-table.js';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
@@ -44,6 +45,8 @@ export interface ServiceStatus extends Observation {
   /** A process that the lab has not started is `silent` when it is unreachable, and `rejected` when it responds with 401. */
   readonly state: ProcessState | 'silent' | 'rejected';
   readonly url: string;
+  /** The faults that are armed inside the process. Absent if there are none. */
+  readonly armed?: readonly FaultRequest[];
 }
 
 /** A member whose round trips are slow. `to` describes their other end. */

@@ -1,6 +1,7 @@
 import type { MessageTrace } from '@toystore/contracts';
 import { Traffic } from '@toystore/demo/traffic';
-import { sendFaultCommand, type FaultedProcess, type FaultCommand } from '../faults/process-faults.js';
+import { ArmedFaults } from '../faults/armed-faults.js';
+import type { FaultedProcess, FaultCommand } from '../faults/process-faults.js';
 import { LabError } from '../lab-error.js';
 import type { ExportReport } from '../moving/export-store.js';
 import type { CutReport, FaultNetwork } from '../network/fault-network.js';
@@ -8,15 +9,18 @@ import type { Cut, ProcessPair } from '../network/link-table.js';
 import { type CacheWaits, cacheWaitsOf } from '../observation/cache-waits.js';
 import { fetchMessageTraces } from '../observation/fetch-message-traces.js';
 import type { ServicePeers } from '../observation/service-peers.js';
+import type { StatusReport } from '../observation/status-report.js';
 import { canPause } from '../supervision/send-signal.js';
 import type { NamedProcess, SupervisedService, Supervisor } from '../supervision/supervisor.js';
 import type { StoreMembers } from '../verification/take-snapshot.js';
 import { RunningStore } from './running-store.js';
 import { replicaPorts } from './store-traffic.js';
 
-/** The processes that `LocalStore.mend` resumed or restarted to undo faults. Healed partitions are not listed. */
+/** The processes that `LocalStore.mend` resumed, disarmed or restarted to undo faults. Healed partitions are not listed. */
 export interface HealReport {
   readonly resumed: readonly NamedProcess[];
+  /** Absent if no fault was armed. */
+  readonly disarmed?: readonly NamedProcess[];
   readonly started: readonly NamedProcess[];
 }
 
@@ -39,6 +43,7 @@ export class LocalStore extends RunningStore {
   readonly canPause: boolean = canPause();
   private readonly supervisor: Supervisor;
   private readonly network: FaultNetwork | undefined;
+  private readonly armed: ArmedFaults;
   private readonly release: () => Promise<void>;
   /** Resolves when the toy store has been stopped, regardless of who stopped it. */
   readonly stopped: Promise<void>;
@@ -60,6 +65,7 @@ export class LocalStore extends RunningStore {
     this.pageUrls = options.pageUrls;
     this.supervisor = options.supervisor;
     this.network = options.network;
+    this.armed = new ArmedFaults(this.supervisor, this.peers);
     this.release = options.release;
     this.traffic = new Traffic({
       urls: this.urls,
@@ -189,11 +195,18 @@ export class LocalStore extends RunningStore {
     return this.network?.cuts ?? [];
   }
 
-  /** Undoes every kill, pause and partition. Waits for the started processes as {@link startAndWait} does. */
+  /**
+   * Undoes every kill, pause and partition, and disarms every fault. Waits for the started processes as
+   * {@link startAndWait} does. If a process with an armed fault does not respond, it rejects after repairing the rest.
+   */
   async mend(): Promise<HealReport> {
+    const resumed = this.services.filter(({ state }) => state === 'paused').map(({ name }) => this.resume(name));
+    // Disarming comes first, because an order that waits for the repair would trigger an armed fault.
+    const [disarming] = await Promise.allSettled([this.hasFaults ? this.armed.disarmAll() : []]);
     if (this.cuts.length > 0) await this.heal();
-    const paused = this.services.filter(({ state }) => state === 'paused');
-    return { resumed: paused.map(({ name }) => this.resume(name)), started: await this.startAndWait() };
+    const started = await this.startAndWait();
+    if (disarming.status === 'rejected') throw disarming.reason;
+    return { resumed, ...(disarming.value.length > 0 && { disarmed: disarming.value }), started };
   }
 
   /**
@@ -208,7 +221,18 @@ export class LocalStore extends RunningStore {
       const names = this.supervisor.services().map((service) => service.name);
       throw new LabError('unknown-name', `There is no process named '${resolved}'. Names: ${names.join(', ')}`);
     }
-    return sendFaultCommand(supervised, this.peers.peer(resolved), request);
+    return this.armed.send(supervised, request);
+  }
+
+  /** Also reports the armed faults of each process. */
+  override async condition(): Promise<StatusReport> {
+    if (!this.hasFaults) return super.condition();
+    const [report, faults] = await Promise.all([super.condition(), this.armed.list()]);
+    const services = report.services.map((row) => {
+      const armed = faults.get(row.name) ?? [];
+      return armed.length === 0 ? row : { ...row, armed };
+    });
+    return { ...report, services };
   }
 
   waitUntilReady(options: { limitMs: number; names?: readonly string[] }): Promise<void> {
