@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { labCommandsPath, type TourResult } from '@toystore/contracts';
 import { labMain } from '../lab-up.js';
-import { startStoreUnderTest } from '../store-under-test.js';
+import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
 
 /** `npm run demo` runs the guided tour automatically, on a temporary store. */
 describe('npm run demo', () => {
@@ -59,26 +59,35 @@ describe('npm run demo', () => {
 });
 
 describe('the guided tour of the /lab dashboard', () => {
+  const take = async ({ store }: StoreUnderTest, step: string): Promise<TourResult> => {
+    const [, port, token] = /#lab=(\d+),(.+)$/.exec(store.pageUrls[0] ?? '') ?? [];
+    const response = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ kind: 'tour', step }),
+    });
+    return (await response.json()) as TourResult;
+  };
+
+  it('skips the cache step without waiting for a hit if the cache is off', async () => {
+    const sut = await startStoreUnderTest({ env: { CACHE_CAPACITY: '0' } });
+
+    const result = await take(sut, 'cache').finally(() => sut.stop());
+
+    expect(result).toEqual({ ok: true, found: expect.stringMatching(/^This step was skipped\. The cache is off/) });
+  }, 300_000);
+
   it('does not depend on the default toys: its purchase and cache steps succeed even if the store has one custom toy, which is sold out', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
     const list = join(folder, 'toys.csv');
     await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');
     const sut = await startStoreUnderTest({ env: { TOYS_CSV: list } });
-    const [, port, token] = /#lab=(\d+),(.+)$/.exec(sut.store.pageUrls[0] ?? '') ?? [];
-    const take = async (step: string): Promise<TourResult> => {
-      const response = await fetch(`http://127.0.0.1:${port}${labCommandsPath}`, {
-        method: 'POST',
-        headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-        body: JSON.stringify({ kind: 'tour', step }),
-      });
-      return (await response.json()) as TourResult;
-    };
     try {
       const bought = { name: 'zebra', quantity: 1, key: 'the-last-one', deadlineMs: 60_000 };
       expect(await sut.shop.placeOrder(bought)).toMatchObject({ kind: 'placed' });
 
-      expect(await take('buy')).toEqual({ ok: true, found: 'You placed order 1: one zebra.' });
-      expect(await take('cache')).toMatchObject({ ok: true, found: expect.stringMatching(/^zebra was a hit\./) });
+      expect(await take(sut, 'buy')).toEqual({ ok: true, found: 'You placed order 1: one zebra.' });
+      expect(await take(sut, 'cache')).toMatchObject({ ok: true, found: expect.stringMatching(/^zebra was a hit\./) });
     } finally {
       await sut.stop();
       await rm(folder, { recursive: true, force: true });

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabError, StoreClient, type TourResult, UndiciTransport } from '@toystore/contracts';
+import { LabError, type OrderPlaced, StoreClient, type TourResult, UndiciTransport } from '@toystore/contracts';
 import type { TouredStore } from './toured-store.js';
 
 /**
@@ -35,8 +35,6 @@ export async function isolateLeader(store: TouredStore): Promise<string> {
 /** Undoes every fault, including the armed ones, and waits until the store has recovered. */
 export async function repair(store: TouredStore): Promise<void> {
   await store.mend();
-  const armable = store.hasFaults ? store.services.filter(({ spec }) => spec.kind !== 'frontend') : [];
-  await Promise.all(armable.map(({ name }) => store.fault(name, { kind: 'clear' })));
   await store.waitUntilReady({ limitMs: waitLimitMs });
   await untilAllHaveCaughtUp(store);
 }
@@ -85,30 +83,24 @@ export async function toyOf(store: TouredStore): Promise<string> {
   return toy ?? usualToy;
 }
 
-/** Orders the toy, and resolves to the order number. If the toy has just sold out, it waits for a restock. */
-export async function buyToy(store: TouredStore, name: string): Promise<number> {
+/** Orders one of the toy. If it has just sold out, it waits for a restock. */
+export async function buyToy(store: TouredStore, name: string): Promise<OrderPlaced> {
   for (const deadline = performance.now() + waitLimitMs; ; await sleep(pollMs)) {
     const order = { name, quantity: 1, key: randomUUID(), deadlineMs: 30_000 };
     const response = await withShop(store, (shop) => shop.placeOrder(order));
-    if (response.kind === 'placed') return response.orderNumber;
+    if (response.kind === 'placed') return response;
     if (response.kind !== 'insufficient_stock' || performance.now() > deadline)
       throw await unfinished(store, `The order was not placed: ${response.detail}`);
   }
 }
 
-/** Reads the toy's stock as a shopper would. The next read may then be a cache hit. */
-export async function readStock(store: TouredStore, name: string): Promise<number> {
-  const response = await withShop(store, (shop) => shop.product(name, { deadlineMs: 5_000 }));
+/** Reads the toy's stock at a frontend, as a shopper would. The next read may then be a cache hit. */
+export async function readStock(url: string, name: string): Promise<number> {
+  const response = await withShop({ url }, (shop) => shop.product(name, { deadlineMs: 5_000 }));
   return response.kind === 'product' ? response.product.quantity : 0;
 }
 
-/** Returns how the first frontend would serve a request for the toy, such as `hit`. */
-export async function servingOf(store: TouredStore, name: string): Promise<string> {
-  const [frontend] = (await store.explain(name)).frontends;
-  return frontend?.kind === 'explained' ? frontend.wouldServe : 'nothing';
-}
-
-async function withShop<T>({ url }: TouredStore, request: (shop: StoreClient) => Promise<T>): Promise<T> {
+async function withShop<T>({ url }: Pick<TouredStore, 'url'>, request: (shop: StoreClient) => Promise<T>): Promise<T> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   try {
     return await request(new StoreClient(transport, { sessionId: 'lab-tour' }));

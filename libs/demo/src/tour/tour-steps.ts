@@ -1,15 +1,13 @@
 import { LabError, type TourResult, type TourStep } from '@toystore/contracts';
+import { causeCacheMiss } from './cache-step.js';
 import type { TouredStore } from './toured-store.js';
 import {
   buyToy,
   letShoppersIn,
-  readStock,
   measureOutage,
   repair,
-  servingOf,
   isolateLeader,
   toyOf,
-  until,
   untilAllHaveCaughtUp,
   whyLeaderCannotBeIsolated,
 } from './tour-actions.js';
@@ -38,8 +36,8 @@ const steps: readonly Step[] = [
     },
     run: async (store) => {
       const toy = await toyOf(store);
-      const number = await buyToy(store, toy);
-      return { ok: true, found: `You placed order ${number}: one ${toy}.` };
+      const { orderNumber } = await buyToy(store, toy);
+      return { ok: true, found: `You placed order ${orderNumber}: one ${toy}.` };
     },
   },
   {
@@ -94,21 +92,7 @@ const steps: readonly Step[] = [
     title: 'Cause a cache miss',
     look: 'A toy is removed from the cache as soon as one unit is sold.',
     why: 'The catalog invalidates the toy in every cache before the sale is acknowledged, so no shopper sees stale stock.',
-    run: async (store) => {
-      await store.traffic.stop();
-      const toy = await toyOf(store);
-      await until(
-        store,
-        `${toy} is in stock and in the cache`,
-        async () => (await readStock(store, toy)) > 0 && (await servingOf(store, toy)) === 'hit',
-      );
-      const number = await buyToy(store, toy);
-      const then = await servingOf(store, toy);
-      return {
-        ok: then !== 'hit',
-        found: `${toy} was a hit. Order ${number} sold one, and the next request would be ${then === 'hit' ? 'a hit still' : 'a miss'}.`,
-      };
-    },
+    run: causeCacheMiss,
   },
   {
     id: 'verify',

@@ -101,6 +101,12 @@ export class LocalStore extends RunningStore {
     return this.services.some(({ spec }) => Boolean(spec.env['ENGINE']));
   }
 
+  /** Whether the frontends cache products, which `CACHE_CAPACITY=0` turns off. */
+  get hasCache(): boolean {
+    const capacities = this.services.map(({ spec }) => spec.env['CACHE_CAPACITY'] ?? process.env['CACHE_CAPACITY']);
+    return !capacities.some((capacity) => Number.parseInt(capacity ?? '', 10) === 0);
+  }
+
   /** Whether there are several catalogs, of which another one takes over when the leader dies. */
   get hasStandbyCatalogs(): boolean {
     return this.catalogs.length > 1;
