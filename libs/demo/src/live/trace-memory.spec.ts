@@ -50,4 +50,28 @@ describe("TraceMemory, the demo page's buffer of recent Raft messages", () => {
     memory.add([traceOf('order-2', 60_000, [])]);
     expect(memory.lastElection()).toBeUndefined();
   });
+
+  it('keeps the messages on the chart, and those that slow playback reaches next, until the chart moves on', () => {
+    const memory = new TraceMemory();
+    const times = () => memory.between(0, Infinity).map(({ sentMs }) => sentMs);
+    const notes = [1_000, 8_000, 20_000, 50_000].map((atMs) => traced(atMs, true, 'vote', atMs));
+
+    memory.add([traceOf('order-2', 600_000, notes)], { fromMs: 7_900, toMs: 8_100 });
+    expect(times()).toEqual([8_000, 20_000]);
+
+    memory.add([traceOf('order-2', 600_400, [])], { fromMs: 597_000, toMs: 599_000 });
+    expect(times()).toEqual([]);
+  });
+
+  it('keeps a message when its restarted sender uses the request id again', () => {
+    const memory = new TraceMemory();
+
+    memory.add([traceOf('order-2', 9_000, [traced(1_000, true), traced(1_003, false)])]);
+    memory.add([traceOf('order-2', 9_100, [traced(9_053, false), traced(9_050, true)])]);
+
+    expect(memory.between(0, 10_000)).toMatchObject([
+      { sentMs: 1_000, heardMs: 1_003 },
+      { sentMs: 9_050, heardMs: 9_053 },
+    ]);
+  });
 });

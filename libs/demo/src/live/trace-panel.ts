@@ -2,7 +2,7 @@ import type { MessageTrace } from '@toystore/contracts';
 import { sendCommand, type LabAccess } from '../control/lab-control.js';
 import { byId, element, part, showText } from '../picture/page-elements.js';
 import { drawTrace } from '../picture/trace-chart.js';
-import { TraceMemory } from './trace-memory.js';
+import { type TimeSpan, TraceMemory } from './trace-memory.js';
 
 const pollMs = 400;
 /** The time span that the chart shows at full speed. It shrinks in proportion to the playback speed. */
@@ -25,7 +25,7 @@ export class TracePanel {
   private play = { fromMs: 0, sinceMs: 0 };
 
   /** The time span of the election on which the chart is frozen, if any. */
-  private election: { readonly fromMs: number; readonly toMs: number } | undefined;
+  private election: TimeSpan | undefined;
 
   constructor(
     private readonly access: LabAccess,
@@ -52,7 +52,7 @@ export class TracePanel {
     const response = await sendCommand<{ readonly replicas: readonly MessageTrace[] }>(this.access, order);
     if (response.kind !== 'done') return;
     const { replicas } = response.body;
-    this.memory.add(replicas);
+    this.memory.add(replicas, this.window(this.memory.nowMs - delayMs));
     this.replicas = [...new Set([...this.replicas, ...replicas.map(({ replica }) => replica)])].sort();
     this.onLogs(replicas);
   }
@@ -63,11 +63,13 @@ export class TracePanel {
     const isMissing = this.speed.value === 'election' && this.election === undefined;
     showText(
       byId('trace-hint'),
-      isMissing ? 'No election in the last 30 seconds. Kill the leader, then choose this option again.' : '',
+      isMissing
+        ? 'No election was recorded in the last 30 seconds. Kill the leader, then choose this option again.'
+        : '',
     );
   }
 
-  private window(liveMs: number): { readonly fromMs: number; readonly toMs: number } {
+  private window(liveMs: number): TimeSpan {
     if (this.election !== undefined) {
       const { fromMs, toMs } = this.election;
       const marginMs = Math.max(5, (toMs - fromMs) / 8);
