@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { coloursOf } from '../colours.js';
@@ -418,5 +418,130 @@ const timeoutMs = 60_000;
     } finally {
       await store.stopNow();
     }
+  }, 300_000);
+});
+
+(hasBrowser ? describe : describe.skip)('the /lab dashboard of a store with two frontends', () => {
+  let sut: StoreUnderTest;
+  let browser: Browser;
+  let page: Page;
+  beforeAll(async () => {
+    sut = await startStoreUnderTest({ faults: true, frontends: 2, stock: 1_000_000 });
+    browser = await launchBrowser();
+    page = await browser.newPage();
+    page.setDefaultTimeout(timeoutMs);
+    await page.goto(sut.store.pageUrls[0] as string);
+  }, 240_000);
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await sut.store.mend();
+    await sut.store.waitUntilReady({ limitMs: timeoutMs });
+    await sut.store.traffic.stop();
+  }, 240_000);
+  afterAll(async () => {
+    await browser?.close();
+    await sut?.stop();
+  }, 60_000);
+
+  const press = (name: string) => page.getByRole('button', { name }).click();
+  const figure = async (name: string): Promise<number> =>
+    Number.parseFloat(await page.locator('#traffic-figures > *', { hasText: name }).locator('dd').innerText());
+  const untilServed = async (count: number): Promise<void> => {
+    const { orders, reads } = sut.store.traffic.view().totals;
+    await until('orders and reads are served', () => {
+      const { totals } = sut.store.traffic.view();
+      return Promise.resolve(totals.orders >= orders + count && totals.reads >= reads + count);
+    });
+  };
+  const startShoppers = async (): Promise<void> => {
+    await press('Start shoppers');
+    await page.getByRole('button', { name: 'Stop shoppers' }).waitFor();
+    await untilServed(10);
+  };
+
+  it('passes the cache step if another reader loads the toy right after the sale', async () => {
+    const explain = sut.store.explain.bind(sut.store);
+    jest.spyOn(sut.store, 'explain').mockImplementation(async (toy) => {
+      for (const url of sut.store.urls) await (await fetch(`${url}/products/${toy}`)).text();
+      return explain(toy);
+    });
+
+    await press('Cause a cache miss');
+
+    const step = page.locator(
+      '#tour-steps > li:is([data-step="kept"], [data-step="broken"], [data-step="unfinished"])',
+    );
+    expect(await step.locator('.tour-found').innerText()).toMatch(/^tux was a hit\. Order \d+ sold one/);
+    expect(await step.getAttribute('data-step')).toBe('kept');
+  }, 300_000);
+
+  it.each([
+    ['kill', 'frontend'],
+    ['pause', 'frontend-2'],
+  ] as const)(
+    'keeps serving the reads and orders of the shoppers after a %s of %s',
+    async (fault, name) => {
+      await startShoppers();
+
+      await sut.store[fault](name);
+
+      await untilServed(60);
+      await until('the page shows reads', async () => (await figure('product reads/s')) > 0);
+      await sut.store.mend();
+      const { totals, check } = await sut.store.traffic.stop();
+      expect(check).toMatchObject({ ok: true, checked: totals.orders });
+    },
+    300_000,
+  );
+
+  it('disarms “Kill it before it responds” with “Repair everything”', async () => {
+    const isArmed = async () => (await sut.store.condition()).services.some(({ armed }) => armed !== undefined);
+    await press('Kill it before it responds');
+    await until('the fault is armed', isArmed);
+
+    await press('Repair everything');
+
+    await page.getByRole('log').getByText('You: Repair everything.').waitFor();
+    expect(await isArmed()).toBe(false);
+    const order = { name: 'tux', quantity: 1, key: 'after-repair', deadlineMs: timeoutMs };
+    expect(await sut.shop.placeOrder(order)).toMatchObject({ kind: 'placed' });
+    expect(sut.exits).toEqual([]);
+  }, 300_000);
+
+  it('keeps an open outage as the longest order gap when the shoppers stop, and adds nothing afterwards', async () => {
+    await startShoppers();
+    const goal = (await figure('longest order gap')) + 3;
+    await sut.store.pause('catalog');
+    await until('the outage is the longest gap', async () => (await figure('longest order gap')) >= goal);
+
+    await press('Stop shoppers');
+
+    await page.getByText('The shoppers are stopping').waitFor();
+    const gap = await figure('longest order gap');
+    expect(gap).toBeGreaterThanOrEqual(goal);
+    await sut.store.mend();
+    await page.getByText('The shoppers have stopped.').waitFor();
+    expect(await figure('longest order gap')).toBe(gap);
+  }, 300_000);
+
+  it('keeps the trace of an election on the chart after its messages are 30 seconds old', async () => {
+    const votes = page.getByText(/RequestVote: requests a vote/).and(page.locator('#trace-votes'));
+    await page.locator('#trace summary').click();
+    await page.getByText('Messages are recorded only while this trace is open.').waitFor();
+    await page.locator('.trace-chart [data-said="heartbeat"]').first().waitFor({ state: 'attached' });
+    await sut.store.kill('leader');
+    await until('the election is on the chart', async () => {
+      for (const speed of ['1', 'election']) await page.getByLabel('Speed').selectOption(speed);
+      await page.waitForResponse(/commands$/);
+      return (await votes.count()) > 0;
+    });
+
+    const messageTraces = sut.store.messageTraces.bind(sut.store);
+    const later = jest
+      .spyOn(sut.store, 'messageTraces')
+      .mockImplementation(async () => (await messageTraces()).map((each) => ({ ...each, nowMs: each.nowMs + 60_000 })));
+    await until('the page has polled a minute later', () => Promise.resolve(later.mock.calls.length >= 5));
+
+    expect(await votes.count()).toBe(1);
   }, 300_000);
 });
