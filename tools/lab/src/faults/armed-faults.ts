@@ -8,7 +8,7 @@ import { type FaultCommand, type FaultedProcess, sendFaultCommand } from './proc
 /** As long as `status` waits for the other responses of a process. */
 const queryDeadlineMs = 2_000;
 /** How long a process with an armed fault may stay unresponsive before disarming it fails. */
-const disarmLimitMs = 8_000;
+const disarmLimitMs = 12_000;
 const retryDelayMs = 50;
 
 /** Arms, lists and disarms the faults inside the processes of a store that was started with fault injection. */
@@ -45,13 +45,14 @@ export class ArmedFaults {
       return [];
     // The fault can trigger meanwhile. If it ends the process, nothing is left to disarm.
     while (this.supervisor.services().some((current) => current.pid === pid)) {
-      if (await this.send(service, { kind: 'clear' }, queryDeadlineMs).catch(ignoreLabError)) return [{ name, pid }];
-      if (performance.now() > deadline)
+      const remainingMs = Math.floor(deadline - performance.now());
+      if (remainingMs <= 0)
         throw new LabError(
           'no-answer',
           `${name} does not respond, so its faults may still be armed. Kill it, or repeat the repair when it responds.`,
           { definite: false },
         );
+      if (await this.send(service, { kind: 'clear' }, remainingMs).catch(ignoreLabError)) return [{ name, pid }];
       await sleep(retryDelayMs);
     }
     return [];
