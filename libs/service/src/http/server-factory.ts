@@ -3,16 +3,16 @@ import type { Socket } from 'node:net';
 
 import { publicRoutes } from '@toystore/contracts';
 
-import { afterEarlierResponses } from './pipelined-requests.js';
-import { respondWithProblem, type GateLimits, rawProblem, rejectAtGate, type Rejection } from './request-gate.js';
-import { RequestQueue } from './request-queue.js';
-import { resetStalledReaders } from './stalled-readers.js';
+import { streamCallerOf } from '../auth/stream-caller.js';
 
-export interface ServerLimits extends GateLimits {
-  /** Time from the first byte (or the connection) to the end of the headers, in ms. */
-  readonly headersTimeoutMs: number;
-  /** Time from the first byte to the end of the body, in ms. */
-  readonly requestTimeoutMs: number;
+import { afterEarlierResponses, currentResponse } from './pipelined-requests.js';
+import { respondWithProblem, type GateLimits, rejectAtGate, type Rejection } from './request-gate.js';
+import { RequestQueue } from './request-queue.js';
+import { type ArrivalLimits, RequestTurns } from './request-turns.js';
+import { resetStalledReaders } from './stalled-readers.js';
+import { UpgradeAwareRequest } from './upgrade-aware-request.js';
+
+export interface ServerLimits extends GateLimits, ArrivalLimits {
   /** How long an idle connection stays open, in ms. */
   readonly keepAliveTimeoutMs: number;
   /** How long a client of a public server may take to accept one write before its connection is reset, in ms. */
@@ -41,6 +41,14 @@ interface Connections {
 }
 
 const connectionsOf = new WeakMap<Server, Connections>();
+const turnsOf = new WeakMap<Socket, RequestTurns>();
+/** The connections whose last request has been received. */
+const closing = new WeakSet<Socket>();
+
+const unknownExpectation: Rejection = {
+  code: 'expectation-failed',
+  detail: 'The Expect header supports only 100-continue.',
+};
 
 /** Adds `Connection: close` to the responses to all further requests on this server. */
 export function markDraining(server: Server): void {
@@ -67,8 +75,31 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
     if (connections.isDraining) response.setHeader('connection', 'close');
     handler(request, response);
   };
+  const receive = (request: UpgradeAwareRequest, response: ServerResponse, rejection: Rejection | undefined): void => {
+    const { socket } = request;
+    // A call on a stream has no turn, and never closes the connection that it shares.
+    if (streamCallerOf(request) === undefined) {
+      turnsOf.get(socket)?.add(response);
+      // The request can never receive a response, so it only counts towards the limit of waiting requests.
+      if (closing.has(socket)) return afterEarlierResponses(response, () => undefined);
+      // Node.js drops what it has read behind an upgrade request, so later responses would go to the wrong requests.
+      if (rejection !== undefined || request.offersUpgrade) {
+        closing.add(socket);
+        response.setHeader('connection', 'close');
+      }
+    }
+    if (rejection !== undefined) return respondWithProblem(response, rejection);
+    if (queue === undefined || isProbe(request, response)) return start(request, response);
+    afterEarlierResponses(response, () =>
+      queue.add(() => {
+        // While the request waited, the client may have disconnected, or the request may have been rejected.
+        if (socket.writable) start(request, response);
+      }),
+    );
+  };
   const server = createServer(
     {
+      IncomingMessage: UpgradeAwareRequest,
       headersTimeout: limits.headersTimeoutMs,
       requestTimeout: limits.requestTimeoutMs,
       keepAliveTimeout: limits.keepAliveTimeoutMs,
@@ -81,43 +112,19 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
       joinDuplicateHeaders: true,
       noDelay: true,
     },
-    (request, response) => {
-      const rejection = rejectAtGate(request, limits, kind);
-      if (rejection !== undefined) {
-        respondWithProblem(response, rejection);
-        return;
-      }
-      if (queue === undefined || isProbe(request, response)) return start(request, response);
-      afterEarlierResponses(response, () =>
-        queue.add(() => {
-          // The client may have disconnected while its request waited.
-          if (!request.destroyed) start(request, response);
-        }),
-      );
-    },
+    (request, response) => receive(request, response, rejectAtGate(request, limits, kind)),
   );
   connectionsOf.set(server, connections);
   server.on('connection', (socket: Socket) => {
     queue?.noteConnection();
     connections.open.add(socket);
+    turnsOf.set(socket, new RequestTurns(socket, limits));
     socket.once('close', () => connections.open.delete(socket));
   });
   if (kind === 'public') resetStalledReaders(server, connections.open, limits.sendTimeoutMs);
   // Node silently drops headers beyond this count. One extra lets `rejectAtGate` detect that there are too many.
   server.maxHeadersCount = limits.headersMax + 1;
-  server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
-    respondWithProblem(response, {
-      code: 'expectation-failed',
-      detail: 'The Expect header supports only 100-continue.',
-    });
-  });
-  server.on('connect', (_request: IncomingMessage, socket: Socket) => {
-    endWith(
-      socket,
-      { code: 'method-not-allowed', detail: 'The CONNECT method is not supported.' },
-      { Allow: 'GET, HEAD, POST' },
-    );
-  });
+  server.on('checkExpectation', (request, response) => receive(request, response, unknownExpectation));
   return server;
 }
 
@@ -126,19 +133,15 @@ function isProbe({ url }: IncomingMessage, response: ServerResponse): boolean {
   return (url === publicRoutes.live || url === publicRoutes.ready) && response.socket !== null;
 }
 
-/** Responds to a request that failed in the HTTP parser or timed out, and closes the connection. */
+/** Responds in its turn to a request that failed in the HTTP parser or timed out, and closes the connection. */
 export function respondToClientError(error: NodeJS.ErrnoException, socket: Socket): void {
-  if (error.code === 'ECONNRESET' || !socket.writable || hasOpenResponse(socket)) {
-    socket.destroy();
-    return;
-  }
-  endWith(socket, rejectionOf(error));
+  const turns = turnsOf.get(socket);
+  if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') turns?.timeOut();
+  else turns?.reject(rejectionOf(error));
 }
 
 function rejectionOf(error: NodeJS.ErrnoException): Rejection {
   switch (error.code) {
-    case 'ERR_HTTP_REQUEST_TIMEOUT':
-      return { code: 'request-timeout', detail: 'The request did not arrive in time.' };
     case 'HPE_HEADER_OVERFLOW':
       return {
         code: 'headers-too-large',
@@ -156,20 +159,4 @@ function rejectionOf(error: NodeJS.ErrnoException): Rejection {
     default:
       return { code: 'bad-request', detail: 'The request is not valid HTTP/1.1.' };
   }
-}
-
-// Once a response's headers are sent, the client would read any further bytes as part of that response.
-function hasOpenResponse(socket: Socket): boolean {
-  const reply = currentResponse(socket);
-  return reply !== undefined && reply.headersSent && !reply.writableEnded;
-}
-
-// Node stores a connection's current response in this private property, and has no public API for it.
-function currentResponse(socket: Socket): ServerResponse | undefined {
-  return (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
-}
-
-function endWith(socket: Socket, rejection: Rejection, headers: Record<string, string> = {}): void {
-  socket.on('error', () => socket.destroy());
-  socket.end(rawProblem(rejection, headers), () => socket.destroy());
 }

@@ -73,7 +73,8 @@ export async function openSocket(port: number): Promise<Socket> {
   return socket;
 }
 
-function parseResponses(bytes: Buffer, isHead: boolean): RawResponse[] {
+/** Returns the complete responses among the bytes of a connection. */
+export function parseResponses(bytes: Buffer, isHead = false): RawResponse[] {
   const responses: RawResponse[] = [];
   let rest = bytes;
   for (;;) {
