@@ -31,7 +31,7 @@ const seedMax = 0xffff_ffff;
 const notes = `
 A shopper orders 1 to 5 units of a toy that is in stock. It writes each order to client-N.journal
 before it sends it. If the store supports idempotency keys (see --idempotency-keys), the shopper
-retries up to three times with the same key after a broken connection, a timeout, 429 or 5xx.
+retries up to three times with the same key after a broken connection, a timeout, 408, 429 or 5xx.
 Latencies include the retries. A sweep runs its probabilities in sequence, so the first ones include
 the warm-up of the store and the client.
 

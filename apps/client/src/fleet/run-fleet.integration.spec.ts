@@ -8,7 +8,7 @@ import { reportText } from '../report/report-text.js';
 import { FakeStore, problem } from '../testing/fake-store.js';
 import { runFleet } from './run-fleet.js';
 
-const store = { fake: new FakeStore(), sessions: new Set<string>(), faultyLists: 0, isForeign: false };
+const store = { fake: new FakeStore(), sessions: new Set<string>(), faultyLists: 0, lateCalls: 0, isForeign: false };
 let peer: LoopbackPeer;
 let url: string;
 let folder: string;
@@ -18,11 +18,13 @@ beforeEach(async () => {
   store.fake.stock = 10_000;
   store.sessions.clear();
   store.faultyLists = 0;
+  store.lateCalls = 0;
   store.isForeign = false;
   folder = mkdtempSync(join(tmpdir(), 'client-fleet-'));
   peer = new LoopbackPeer((call) => {
     store.sessions.add(String(call.headers['session-id']));
     if (store.isForeign) return { kind: 'answer', status: 404 };
+    if ((store.lateCalls -= 1) >= 0) return { kind: 'answer', status: 408 };
     if (call.path === '/products' && (store.faultyLists -= 1) >= 0) return problem(503, 'unavailable');
     return store.fake.respond(call);
   });
@@ -154,6 +156,16 @@ describe('runFleet (the load-testing client)', () => {
     });
 
     expect(report.runs[0]?.queries).toBe(2);
+  });
+
+  it('still recognizes the store, and retries its orders, after a proxy’s 408 for the first request', async () => {
+    store.lateCalls = 1;
+    store.fake.faults.push({ kind: 'break_connection' });
+    const retry = { retriesMax: 2, retryDelayMs: 1 };
+
+    const report = await runFleet({ url, clients: 1, requests: 1, probs: [1], seed: 1, retry });
+
+    expect(report.runs[0]?.orders.placed).toBe(1);
   });
 
   it('ends early with a partial report when it is interrupted', async () => {

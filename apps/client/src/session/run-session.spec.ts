@@ -158,6 +158,7 @@ describe('runSession (one simulated shopper)', () => {
     ['a refused connection', { kind: 'refuse_connection' }],
     ['a broken connection', { kind: 'break_connection' }],
     ['a timeout', { kind: 'stay_silent' }],
+    ['408', problem(408, 'request-timeout')],
     ['503', problem(503, 'no-leader')],
     ['504', problem(504, 'outcome-unknown')],
     ['502', { kind: 'answer', status: 502 }],

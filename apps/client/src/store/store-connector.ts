@@ -157,7 +157,7 @@ export class StoreConnector {
       .then(({ status, body }) => {
         if (body.includes(ownProblemType)) this.kind ??= 'own';
         // A 5xx does not identify the implementation, because a gateway may send it while the shop restarts.
-        else if (status < 500 && status !== 429) this.kind ??= 'other';
+        else if (status < 500 && status !== 408 && status !== 429) this.kind ??= 'other';
       }, readFailure)
       .then(() => (this.identification = undefined));
     await this.identification;

@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { OpenAPIObject } from '@nestjs/swagger';
@@ -153,8 +156,23 @@ describe('the frontend’s OpenAPI document', () => {
     expect(api.problemsOf(`${method} ${path}`, { status: statusCode, headers, body })).toEqual([]);
   });
 
+  it('matches the actual response to an order whose body stalls', async () => {
+    await application.listen(0, '127.0.0.1');
+    const headers = { 'content-length': order.length };
+    const stalled = httpRequest(`${await application.getUrl()}/orders`, { method: 'POST', headers });
+
+    stalled.flushHeaders();
+    const [reply] = (await once(stalled, 'response')) as [IncomingMessage];
+
+    const body = await text(reply);
+    expect(reply.statusCode).toBe(408);
+    expect(api.problemsOf('POST /orders', { status: 408, headers: reply.headers, body })).toEqual([]);
+  });
+
   it('documents no response that these tests do not cover', () => {
-    expect(new Set(exchanges.map(({ response }) => response))).toEqual(new Set(api.responses()));
+    expect(new Set([...exchanges.map(({ response }) => response), 'POST /orders 408'])).toEqual(
+      new Set(api.responses()),
+    );
   });
 
   it('gives every parameter a type', () => {

@@ -14,8 +14,8 @@ interface DescribedHeader {
 
 const productReads = ['GET /products', 'GET /products/{name}'];
 const isOkOrNotModified = (status: number): boolean => status === 200 || status === 304;
-/** 413 and 415 are sent before the handler reads the key. 502 comes from an error that does not carry the key. */
-const statusesWithoutKey = [413, 415, 502];
+/** 408, 413 and 415 are sent before the handler reads the key. 502 comes from an error that does not carry the key. */
+const statusesWithoutKey = [408, 413, 415, 502];
 
 /** The API's response headers. Headers that every HTTP server sends are omitted. */
 const responseHeaders: Readonly<Record<string, DescribedHeader>> = {

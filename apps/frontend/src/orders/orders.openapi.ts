@@ -8,7 +8,7 @@ export function ApiPlaceOrder(): MethodDecorator {
     ApiOperation({
       summary: 'Place an order',
       description:
-        'Responds once the order is durable on a majority of the replicas. A retry with the same `Idempotency-Key` is safe at any time: the order is placed at most once, and the retry returns the original result. 503 means that nothing was placed. 504 means that the order may have been placed.',
+        'Responds once the order is durable on a majority of the replicas. A retry with the same `Idempotency-Key` is safe at any time: the order is placed at most once, and the retry returns the original result. Repeat the request after 408, 429 or 5xx. 408, 429 and 503 mean that this request placed nothing. 504 means that the order may have been placed.',
     }),
     ApiHeader({
       name: 'Idempotency-Key',
@@ -32,6 +32,7 @@ export function ApiPlaceOrder(): MethodDecorator {
       'invalid-idempotency-key',
       'insufficient-stock',
       'unknown-product',
+      'request-timeout',
       'price-too-high',
       'payload-too-large',
       'unsupported-media-type',

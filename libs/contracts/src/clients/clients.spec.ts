@@ -262,6 +262,7 @@ describe('StoreClient', () => {
       problem('unavailable', { headers: { 'retry-after': '1' } }),
       { kind: 'unavailable', detail: 'why', retryAfterMs: 1000 },
     ],
+    ['a request that arrived too slowly', problem('request-timeout'), { kind: 'unavailable', detail: 'why' }],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
   ])(
     'converts the frontend’s HTTP response to placeOrder() into a typed result (case: %s)',
@@ -276,6 +277,14 @@ describe('StoreClient', () => {
       expect(result).toEqual(expected);
     },
   );
+
+  it('reports a read that receives 408 as unavailable', async () => {
+    const client = new StoreClient(playing(problem('request-timeout')));
+
+    const results = [await client.products(), await client.product('tux'), await client.order(0)];
+
+    expect(results.map(({ kind }) => kind)).toEqual(['unavailable', 'unavailable', 'unavailable']);
+  });
 
   it('reads all pages of products, and follows no link to another origin', async () => {
     const productOf = (path: string) => ({ name: path, price: 1, quantity: 1 });

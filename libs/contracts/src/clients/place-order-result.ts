@@ -35,7 +35,7 @@ export type PlaceOrderRefusal =
   /** No leader accepted the order before the deadline. The order was not placed. */
   | { readonly kind: 'no_leader'; readonly detail: string; readonly retryAfterMs?: number | undefined }
   | { readonly kind: 'overloaded'; readonly detail: string; readonly retryAfterMs?: number | undefined }
-  /** There is a leader, but a dependency (the catalog) is unreachable. The order was not placed. */
+  /** The leader cannot reach the catalog, or the request arrived too slowly. The order was not placed. */
   | { readonly kind: 'unavailable'; readonly detail: string; readonly retryAfterMs?: number | undefined }
   /** The order may have been placed. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly detail: string };

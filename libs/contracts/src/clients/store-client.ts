@@ -13,8 +13,16 @@ import {
 import { StoreAnswer } from '../products/store-view.js';
 import { headerNames, namesNextPage, orderPath, productPath, productsPagePath, publicRoutes } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
+import type { CallTarget } from '../transport/transport-error.js';
 
-import { readMessage, readProblem, type Unavailable, unavailableOrThrow, unexpected } from './read-response.js';
+import {
+  type ProblemResponse,
+  readMessage,
+  readProblem,
+  type Unavailable,
+  unavailableOrThrow,
+  unexpected,
+} from './read-response.js';
 import { type CallOptions, CallSender } from './call-sender.js';
 import type { OrderToPlace } from './order-client.js';
 
@@ -82,7 +90,7 @@ export class StoreClient {
     // The loop is bounded, in case a faulty server links to a next page forever.
     for (let page = 1; page <= productsMax / productsPerPage; page++) {
       const { response, target } = await this.sender.get(productsPagePath(page), options);
-      if (response.status !== 200) return unavailableOrThrow(readProblem(response), target);
+      if (response.status !== 200) return retryableOrThrow(readProblem(response), target);
       products.push(...readMessage(ProductList, response, target).data);
       if (!namesNextPage(response.headers['link'])) break;
     }
@@ -96,7 +104,7 @@ export class StoreClient {
     if (response.status === 200) return { kind: 'product', product: readMessage(ProductAnswer, response, target).data };
     const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
-    return unavailableOrThrow(problem, target);
+    return retryableOrThrow(problem, target);
   }
 
   /** Places an order at most once for its key. A retry with that key returns the first outcome. */
@@ -112,9 +120,7 @@ export class StoreClient {
       return readPlaced(readMessage(OrderPlacedAnswer, response, target).data, response.headers);
     }
     const problem = readProblem(response);
-    const rejection = readRejection(problem);
-    if (rejection !== undefined) return rejection;
-    throw unexpected(problem, target);
+    return readRejection(problem) ?? retryableOrThrow(problem, target);
   }
 
   /** Looks an order up by its number. The result has no note. */
@@ -123,8 +129,14 @@ export class StoreClient {
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, response, target).data };
     const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
-    return unavailableOrThrow(problem, target);
+    return retryableOrThrow(problem, target);
   }
+}
+
+/** A request that arrived too slowly (408) had no effect and may be repeated, like one that received 503. */
+function retryableOrThrow(problem: ProblemResponse, target: CallTarget): Unavailable {
+  const { status, detail, retryAfterMs } = problem;
+  return status === 408 ? { kind: 'unavailable', detail, retryAfterMs } : unavailableOrThrow(problem, target);
 }
 
 function withQuery(path: string, { include }: IncludeQuery): string {
