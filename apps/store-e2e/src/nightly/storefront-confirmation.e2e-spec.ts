@@ -25,13 +25,12 @@ type Screen = keyof typeof screens;
     await sut?.stop();
   });
 
-  async function open(screen: Screen): Promise<void> {
+  /** With `paused`, the page's timers run only on request, so the machine's speed does not matter. */
+  async function open(screen: Screen, timers: 'running' | 'paused' = 'running'): Promise<void> {
     context = await browser.newContext({ hasTouch: true, viewport: screens[screen] });
-    await context.clock.install();
+    if (timers === 'paused') await context.clock.pauseAt(Date.now() + 60_000);
     tab = await ShopTab.open(context, sut.store.url);
   }
-  /** From now on, the page's timers run only on request, so the machine's speed does not matter. */
-  const pauseTimers = (): Promise<void> => context.clock.pauseAt(Date.now() + 60_000);
   const isOnScreen = async (element: Locator): Promise<boolean> => {
     const box = await element.boundingBox();
     const { width, height } = screens.phone;
@@ -42,9 +41,8 @@ type Screen = keyof typeof screens;
     ['touch', 'phone'],
     ['mouse', 'desktop'],
   ])('is disabled for half a second, so a second press by %s on a %s places nothing', async (device, screen) => {
-    await open(screen);
+    await open(screen, 'paused');
     const pressBuy = await pointerAt(tab.buy('tux'), device);
-    await pauseTimers();
     await pressBuy({ atMs: 0 });
     const pressPlace = await pointerOn(tab.page, await centreOf(tab.placeOrder), device);
 
@@ -60,9 +58,7 @@ type Screen = keyof typeof screens;
   });
 
   it('is disabled for a full half second again when it is closed and opened quickly', async () => {
-    await open('desktop');
-    await tab.buy('fox').waitFor();
-    await pauseTimers();
+    await open('desktop', 'paused');
     await tab.buy('tux').press('Enter');
     await context.clock.runFor(400);
     await tab.closeDialog();
