@@ -23,11 +23,6 @@ export function afterEarlierResponses(response: ServerResponse, start: () => voi
   });
 }
 
-/** The response whose turn it is. Node.js stores it in a private property, and has no public API for it. */
-export function currentResponse(socket: Socket): ServerResponse | undefined {
-  return (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
-}
-
 function track(socket: Socket): { count: number } {
   const waiting = { count: 0 };
   waitingOn.set(socket, waiting);

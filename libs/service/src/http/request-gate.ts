@@ -15,13 +15,11 @@ export interface GateLimits {
 export interface Rejection {
   readonly code: ProblemCode;
   readonly detail: string;
-  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /**
- * Checks a request before a fast path or the framework sees it. It returns a rejection for HTTP/0.9, CONNECT, a
- * missing or repeated `Host`, too many headers, or a target that is too long or malformed. Otherwise it returns
- * `undefined`.
+ * Checks a request before a fast path or the framework sees it. It returns a rejection for HTTP/0.9, a missing or
+ * repeated `Host`, too many headers, or a target that is too long or malformed. Otherwise it returns `undefined`.
  *
  * On a public listener it also normalizes the request target, so that later code has to handle only one form.
  */
@@ -36,13 +34,6 @@ export function rejectAtGate(
     return {
       code: 'http-version-not-supported',
       detail: `HTTP/${request.httpVersion} is not supported; use HTTP/1.1.`,
-    };
-  }
-  if (request.method === 'CONNECT') {
-    return {
-      code: 'method-not-allowed',
-      detail: 'The CONNECT method is not supported.',
-      headers: { allow: 'GET, HEAD, POST' },
     };
   }
   if (host === undefined) {
@@ -82,11 +73,10 @@ const notOriginForm: Rejection = { code: 'bad-request', detail: 'The request pat
  * Sends a problem response without the framework, and closes the connection because further data on it cannot be
  * trusted.
  */
-export function respondWithProblem(response: ServerResponse, { code, detail, headers }: Rejection): void {
+export function respondWithProblem(response: ServerResponse, { code, detail }: Rejection): void {
   const details = problemDetails(code, detail);
   const body = Buffer.from(JSON.stringify(details));
   response.writeHead(details.status, {
-    ...headers,
     'content-type': 'application/problem+json',
     'content-length': body.length,
     connection: 'close',
@@ -94,12 +84,13 @@ export function respondWithProblem(response: ServerResponse, { code, detail, hea
   response.end(body);
 }
 
-/** Serializes a problem response for a request that is malformed or too slow, and may have no `ServerResponse`. */
+/** Serializes a problem response for a request that may have no `ServerResponse`, as after a client error or CONNECT. */
 export function rawProblem({ code, detail }: Rejection): string {
   const details = problemDetails(code, detail);
   const body = JSON.stringify(details);
+  const allow = code === 'method-not-allowed' ? 'Allow: GET, HEAD, POST\r\n' : '';
   return (
-    `HTTP/1.1 ${details.status} ${details.title}\r\nContent-Type: application/problem+json\r\n` +
+    `HTTP/1.1 ${details.status} ${details.title}\r\n${allow}Content-Type: application/problem+json\r\n` +
     `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`
   );
 }

@@ -114,19 +114,26 @@ describe.each(['public', 'internal'] as const)('a connection to a server of the 
     });
   });
 
-  it.each([
-    ['is followed by data although it is the last', post('/held', 'Connection: close\r\n') + post('/behind'), [200]],
-    ['offers an unknown protocol', post('/held', upgrade('h2c')) + post('/behind'), [200]],
-    ['is followed by an upgrade', post('/held') + head('GET /', upgrade('stream')), [200, 200]],
-  ])('gives a request its own response and then closes, if it %s', async (_, bytes, statuses) => {
+  it('gives a request its own response and then closes, if data follows although it is the last', async () => {
     await open(kind, patient);
 
-    await send(bytes);
+    await send(post('/held', 'Connection: close\r\n') + post('/behind'));
     await send(post('/behind'));
     await release();
 
-    expect(await statusesAtClose()).toEqual(statuses);
-    expect(executed).not.toContain('/behind');
+    expect([await statusesAtClose(), executed]).toEqual([[200], ['/held']]);
+  });
+
+  it('stays open for a client that offers h2c with every request, as that of Java does', async () => {
+    await open(kind, patient);
+
+    for (const count of [1, 2]) {
+      await send(post('/', upgrade('h2c')));
+      await until(() => parseResponses(received).length === count);
+    }
+    await send(post('/last', 'Connection: close\r\n'));
+
+    expect(await statusesAtClose()).toEqual([200, 200, 200]);
   });
 
   it.each([

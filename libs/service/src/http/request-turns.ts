@@ -58,7 +58,7 @@ export class RequestTurns {
     });
   }
 
-  /** Rejects the arriving request, which the parser cannot read. The parser repeats its error for all further data. */
+  /** Rejects the arriving request, after which the connection cannot be parsed. The parser repeats its error for all further data. */
   reject(rejection: Rejection): void {
     const { bytesRead } = this.socket;
     this.failure ??= { rejection, bytesRead };
@@ -86,8 +86,7 @@ export class RequestTurns {
   }
 
   private get isOverdue(): boolean {
-    // Node.js removes the parser from an upgraded connection, whose last request is never added.
-    return this.overdueOffset === this.arrivingOffset && (this.socket as { parser?: unknown }).parser !== null;
+    return this.overdueOffset === this.arrivingOffset;
   }
 
   private get remainingMs(): number {
@@ -100,11 +99,14 @@ export class RequestTurns {
     if (this.failure !== undefined) return this.closeWith(this.failure.rejection);
     if (!this.isOverdue) return;
     clearTimeout(this.timer);
+    const { bytesWritten } = this.socket;
     // The immediate runs after the next read. If this process was stalled, the request may be waiting in the kernel.
-    this.timer = setTimeout(() => setImmediate(() => this.expire()), Math.max(0, this.remainingMs));
+    this.timer = setTimeout(() => setImmediate(() => this.expire(bytesWritten)), Math.max(0, this.remainingMs));
   }
 
-  private expire(): void {
+  private expire(bytesWrittenBefore: number): void {
+    // An upgrade request is never added. It shows only in the response that its listener has written to the socket.
+    if (this.arriving === undefined && this.isOverdue && this.socket.bytesWritten > bytesWrittenBefore) return;
     if (!this.isOverdue || !this.isItsTurn || this.remainingMs > 0) return this.proceed();
     // The rest of the body must not reach a handler that is waiting for it.
     this.stopReading();

@@ -5,12 +5,11 @@ import { publicRoutes } from '@toystore/contracts';
 
 import { streamCallerOf } from '../auth/stream-caller.js';
 
-import { afterEarlierResponses, currentResponse } from './pipelined-requests.js';
+import { afterEarlierResponses } from './pipelined-requests.js';
 import { respondWithProblem, type GateLimits, rejectAtGate, type Rejection } from './request-gate.js';
 import { RequestQueue } from './request-queue.js';
 import { type ArrivalLimits, RequestTurns } from './request-turns.js';
 import { resetStalledReaders } from './stalled-readers.js';
-import { UpgradeAwareRequest } from './upgrade-aware-request.js';
 
 export interface ServerLimits extends GateLimits, ArrivalLimits {
   /** How long an idle connection stays open, in ms. */
@@ -75,18 +74,14 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
     if (connections.isDraining) response.setHeader('connection', 'close');
     handler(request, response);
   };
-  const receive = (request: UpgradeAwareRequest, response: ServerResponse, rejection: Rejection | undefined): void => {
+  const receive = (request: IncomingMessage, response: ServerResponse, rejection: Rejection | undefined): void => {
     const { socket } = request;
     // A call on a stream has no turn, and never closes the connection that it shares.
     if (streamCallerOf(request) === undefined) {
       turnsOf.get(socket)?.add(response);
       // The request can never receive a response, so it only counts towards the limit of waiting requests.
       if (closing.has(socket)) return afterEarlierResponses(response, () => undefined);
-      // Node.js drops what it has read behind an upgrade request, so later responses would go to the wrong requests.
-      if (rejection !== undefined || request.offersUpgrade) {
-        closing.add(socket);
-        response.setHeader('connection', 'close');
-      }
+      if (rejection !== undefined) closing.add(socket);
     }
     if (rejection !== undefined) return respondWithProblem(response, rejection);
     if (queue === undefined || isProbe(request, response)) return start(request, response);
@@ -99,7 +94,6 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
   };
   const server = createServer(
     {
-      IncomingMessage: UpgradeAwareRequest,
       headersTimeout: limits.headersTimeoutMs,
       requestTimeout: limits.requestTimeoutMs,
       keepAliveTimeout: limits.keepAliveTimeoutMs,
@@ -125,6 +119,11 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits }: 
   // Node silently drops headers beyond this count. One extra lets `rejectAtGate` detect that there are too many.
   server.maxHeadersCount = limits.headersMax + 1;
   server.on('checkExpectation', (request, response) => receive(request, response, unknownExpectation));
+  server.on('connect', (_request: IncomingMessage, socket: Socket) => {
+    // Node.js has handed the socket over. It no longer forwards `drain`, so an earlier streamed response can stall.
+    socket.on('error', () => socket.destroy()).setTimeout(limits.sendTimeoutMs, () => socket.destroy());
+    turnsOf.get(socket)?.reject({ code: 'method-not-allowed', detail: 'The CONNECT method is not supported.' });
+  });
   return server;
 }
 
@@ -159,4 +158,9 @@ function rejectionOf(error: NodeJS.ErrnoException): Rejection {
     default:
       return { code: 'bad-request', detail: 'The request is not valid HTTP/1.1.' };
   }
+}
+
+// Node stores a connection's current response in this private property, and has no public API for it.
+function currentResponse(socket: Socket): ServerResponse | undefined {
+  return (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
 }
