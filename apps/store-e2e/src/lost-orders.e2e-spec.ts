@@ -51,8 +51,11 @@ async function open(env: Readonly<Record<string, string>> = {}): Promise<void> {
 }
 
 /** Places an order, and resolves to its number once these replicas have written it to their files. */
-async function sell(writers = replicas): Promise<number> {
-  const body = JSON.stringify({ name: 'tux', quantity: 1, note: noteWithRows });
+async function sell(
+  writers = replicas,
+  order: { name: string; quantity: number; note?: string } = { name: 'tux', quantity: 1, note: noteWithRows },
+): Promise<number> {
+  const body = JSON.stringify(order);
   const headers = { 'content-type': 'application/json', 'idempotency-key': crypto.randomUUID() };
   let number: number | undefined;
   await until('the order is placed', async () => {
@@ -60,11 +63,23 @@ async function sell(writers = replicas): Promise<number> {
     number = ((await response.json()) as { data?: { order_number: number } }).data?.order_number;
     return number !== undefined;
   });
-  for (const replica of writers)
-    await until(`${replica} has written the order`, async () =>
-      (await readFile(copyOf(replica), 'utf8').catch(() => '')).includes(`\n${number},tux,`),
-    );
+  for (const replica of writers) await untilWritten(replica, `${number},${order.name},${order.quantity},`);
   return number as number;
+}
+
+const untilWritten = (replica: string, rowStart: string): Promise<void> =>
+  until(`${replica} has written the order`, async () =>
+    (await readFile(copyOf(replica), 'utf8').catch(() => '')).includes(`\n${rowStart}`),
+  );
+
+const untilExited = (replica: string): Promise<void> =>
+  until(`${replica} has exited`, () =>
+    Promise.resolve(store.services.some(({ name, state }) => name === replica && state === 'dead')),
+  );
+
+async function archivesOf(replica: string): Promise<string[]> {
+  const names = (await readdir(join(dataDir, replica))).filter((name) => /^orders-.*\.csv$/.test(name));
+  return Promise.all(names.map((name) => readFile(join(dataDir, replica, name), 'utf8')));
 }
 
 /** Leaves a stopped store with two orders, of which the backup has the first. */
@@ -77,6 +92,18 @@ async function sellAroundBackup(backUp: () => Promise<unknown>, env: Record<stri
 }
 
 const exportStore = (): Promise<unknown> => store.export(backup);
+
+/** Imports the backup as under Compose, where the import sees no volume. Resolves to the new store's settings. */
+async function importOnServer(): Promise<Record<string, string>> {
+  const env = { ENGINE: server?.url ?? '', STORE_NAME: 'restored' };
+  const members = store.services.find(({ name }) => name === 'order-1')?.spec.env['MEMBERS'];
+  await writeFile(join(folder, 'store.env'), `ENGINE=${env.ENGINE}\nSTORE_NAME=restored\nMEMBERS=${members}\n`);
+  const script = backupScript('engine-import', folder)
+    .replace('/etc/toystore', folder)
+    .replace('/var/lib/toystore', join(folder, 'empty'));
+  await shell(script);
+  return env;
+}
 
 describe('a store on local disks', () => {
   it(
@@ -208,9 +235,7 @@ describe('a store on local disks', () => {
       await store.kill('order-1');
       await writeFile(copyOf('order-1'), copy);
       store.start('order-1');
-      await until('the follower has exited', () =>
-        Promise.resolve(store.services.some(({ name, state }) => name === 'order-1' && state === 'dead')),
-      );
+      await untilExited('order-1');
       expect(await sell(['order-2', 'order-3'])).toBe(1);
     },
     limitMs,
@@ -231,10 +256,11 @@ describe('a store on local disks', () => {
   it(
     'starts again and again under a new STORE_NAME, and then checks its files against that store',
     async () => {
-      await sellAroundBackup(exportStore, env);
-      const renamed = { ...env, STORE_NAME: 'restored' };
-      await writeFile(join(folder, 'store.env'), `ENGINE=${env.ENGINE}\nSTORE_NAME=restored\n`);
-      await shell(`node ${labMain} import ${backup} --env ${folder}/store.env --data-dir ${folder}/empty`);
+      await open(env);
+      await sell();
+      await exportStore();
+      await store.stop();
+      const renamed = await importOnServer();
 
       await open(renamed);
       await store.stop();
@@ -245,6 +271,40 @@ describe('a store on local disks', () => {
 
       await follow('pg-restore', env);
       await expect(open(renamed)).rejects.toThrow('lacks those from number 1');
+    },
+    limitMs,
+  );
+
+  it(
+    'starts on an older export with acceptLoss',
+    async () => {
+      await sellAroundBackup(exportStore, env);
+
+      await open({ ...(await importOnServer()), ENGINE: `${env.ENGINE}?acceptLoss=true` });
+
+      expect(await sell()).toBe(1);
+    },
+    limitMs,
+  );
+
+  it(
+    "starts a new store on old volumes, and restarts it after an order that equals the old store's first",
+    async () => {
+      await open(env);
+      await exportStore();
+      await store.stop();
+      const old = 'number,name,quantity\n0,fox,1\n1,fox,1\n';
+      for (const replica of replicas) await writeFile(copyOf(replica), old);
+      const renamed = await importOnServer();
+
+      await open(renamed);
+      expect(await readFile(copyOf('order-1'), 'utf8')).toBe(old);
+      expect(await sell(replicas, { name: 'fox', quantity: 1 })).toBe(0);
+      await store.stop();
+      await open(renamed);
+
+      expect(await sell()).toBe(1);
+      for (const replica of replicas) expect(await archivesOf(replica)).toEqual([old]);
     },
     limitMs,
   );
@@ -278,6 +338,41 @@ describe.each([
       await store.stop();
       for (const replica of replicas) await appendFile(copyOf(replica), '3,tux,1,,,\n');
       await expect(open(env)).rejects.toThrow('lacks those from number 3');
+    },
+    limitMs,
+  );
+
+  (isInstalled ? it : it.skip)(
+    'do not start on an older export under a new STORE_NAME, as leader or as follower, until the loss is accepted',
+    async () => {
+      server = await startServer();
+      await sellAroundBackup(exportStore, { ENGINE: server.url, STORE_NAME: 'shop' });
+      const copy = await readFile(copyOf('order-1'), 'utf8');
+      const renamed = await importOnServer();
+      // Releases before 0.11.0 did not record the store of a file.
+      await rm(`${copyOf('order-1')}.store`);
+
+      await expect(open(renamed)).rejects.toThrow(/lacks those from number 1.*move \S+orders\.csv away/);
+      for (const replica of replicas) expect(await readFile(copyOf(replica), 'utf8')).toBe(copy);
+
+      const inVolume = `docker() { shift 6; volume=${dataDir}/$1; shift; DATA_DIR=$volume sh "$@"; }`;
+      await shell(`${inVolume}\n${namedBlock('compose-accept-loss').replace('cd /data', 'cd $DATA_DIR')}`);
+      await open(renamed);
+
+      // One replica was left out, and starts again and again while the others run.
+      await store.kill('order-1');
+      await writeFile(copyOf('order-1'), `${copy}2,tux,1,,,\n`);
+      await writeFile(`${copyOf('order-1')}.store`, 'shop\n');
+      for (let start = 0; start < 2; start++) {
+        store.start('order-1');
+        await untilExited('order-1');
+      }
+
+      // Once the others have issued a number again, its file no longer continues the log.
+      expect(await sell(['order-2', 'order-3'], { name: 'fox', quantity: 2 })).toBe(1);
+      store.start('order-1');
+      await untilWritten('order-1', '1,fox,2,');
+      expect((await archivesOf('order-1')).sort()).toEqual([copy, `${copy}2,tux,1,,,\n`]);
     },
     limitMs,
   );

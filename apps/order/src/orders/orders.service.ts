@@ -9,20 +9,29 @@ import {
   unreachable,
   writeRefusal,
 } from '@toystore/contracts';
-import { FindOrder, PlaceOrder } from '@toystore/domain/order';
+import { FindOrder, Leadership, PlaceOrder } from '@toystore/domain/order';
 import { ProblemError } from '@toystore/service';
 
 /** Places and finds orders on this replica. Every method reports a rejection by throwing a `ProblemError`. */
 @Injectable()
 export class OrdersService {
+  private isStarting = (): boolean => false;
+
   constructor(
     private readonly placeOrder: PlaceOrder,
     private readonly findOrder: FindOrder,
+    private readonly leadership: Leadership,
     @InjectReplicatedLog('orders') private readonly log: ReplicatedLog,
   ) {}
 
+  /** While `isStarting` returns true, this replica responds to orders like a leader that does not serve yet. */
+  rejectOrdersWhile(isStarting: () => boolean): void {
+    this.isStarting = isStarting;
+  }
+
   /** Resolves when the order is committed. Only the leader accepts orders. */
   async place(order: OrderRequest, deadlineMs: number): Promise<OrderPlaced> {
+    if (this.isStarting()) throw ProblemError.of(writeRefusal(this.leadership.notLeader()));
     const result = await this.placeOrder.place({ deadline: performance.now() + deadlineMs, ...order });
     if (result.kind !== 'placed') throw ProblemError.of(writeRefusal(result));
     return result;

@@ -5,7 +5,9 @@ import { acceptsLoss, ordersInCopy } from '@toystore/cluster/engine';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { Readiness } from '@toystore/service';
 import { orderConfig, type OrderConfig } from '../config/order.config.js';
+import { OrdersService } from '../orders/orders.service.js';
 import { readCopyOrigin, writeCopyOrigin } from './copy-origin.js';
+import { beginsWithOrders } from './first-rows.js';
 import { OrdersProjection } from './orders-projection.js';
 
 const pollMs = 100;
@@ -20,7 +22,7 @@ class LostOrdersError extends Error {
     super(
       `${csvPath} has orders up to number ${inCopy - 1}, but the log on the server lacks those from number ${inLog}, as after a restore from an older backup. ` +
         'This replica has not started, because it would issue their numbers again. It has placed no order, and the file is unchanged. ' +
-        `Restore a backup that has these orders. Or accept their loss: move ${csvPath} away, and start the replica again (docs/store/database.md#use-the-servers-own-tools).`,
+        `Restore a backup that has these orders. Or accept their loss: move ${csvPath} away, and start the replica again (docs/store/database.md#backup-and-restore).`,
     );
   }
 }
@@ -29,13 +31,19 @@ class LostOrdersError extends Error {
  * Checks at the start of a replica that the log on PostgreSQL or etcd has every order of its `orders.csv`. Each row was
  * read from that log, so the file can be ahead of the whole log only if the server has lost orders.
  *
- * A file may rightly be ahead on Raft, with `acceptLoss`, and after an import under a new `STORE_NAME`.
+ * An import has a new `STORE_NAME`, so a file of another or an unknown store counts too, if the log has orders and they
+ * are the file's first rows. Otherwise, the file belongs to an unrelated store, or its numbers have been issued again.
+ *
+ * A file may rightly be ahead on Raft, and with `acceptLoss`.
  */
 @Injectable()
 export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
   private readonly logger = new Logger(LostOrdersCheck.name);
   /** The number of orders that the log must have. */
   private required = 0;
+  private isOwnCopy = false;
+  /** The comparison of the whole log with another store's file, once it has begun. */
+  private comparison: Promise<void> | undefined;
   /** An index that the log had reached after this start. Undefined until a leader has written to the log. */
   private endIndex: number | undefined;
   private error: LostOrdersError | undefined;
@@ -45,6 +53,7 @@ export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
   constructor(
     private readonly machine: OrderStateMachine,
     private readonly projection: OrdersProjection,
+    private readonly orders: OrdersService,
     private readonly readiness: Readiness,
     @InjectElection('orders') private readonly election: Election,
     @Inject(orderConfig.KEY) private readonly config: OrderConfig,
@@ -58,9 +67,11 @@ export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
       .catch((error: unknown) =>
         this.logger.warn(`The store of ${ordersCsvPath} cannot be recorded: ${String(error)}`),
       );
-    if (acceptsLoss(engine) || (await readCopyOrigin(ordersCsvPath)) !== storeName) return;
+    if (acceptsLoss(engine)) return;
+    this.isOwnCopy = (await readCopyOrigin(ordersCsvPath)) === storeName;
     this.required = await ordersInCopy(ordersCsvPath);
     this.projection.waitForOrders(this.required);
+    this.orders.rejectOrdersWhile(() => this.isBehind);
     const reason = 'it has not yet read all orders of its orders.csv from the log';
     this.readiness.register('copy', () => (this.isBehind ? { ready: false, reason } : { ready: true }));
   }
@@ -70,8 +81,8 @@ export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
   }
 
   /**
-   * Resolves when the replica has applied all orders of the file, however long the server is unreachable. Rejects if
-   * the log ends before them. The process must then exit immediately.
+   * Resolves when the replica has applied all orders of the file, or has found that they are not this log's, however
+   * long the server is unreachable. Rejects if the log ends before them. The process must then exit immediately.
    */
   passed(): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -87,7 +98,7 @@ export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
     });
   }
 
-  /** A new leader has applied the whole log, and could sell before the next poll. It resigns if this method throws. */
+  /** A new leader has applied the whole log, and could record sales before the next poll. It resigns if this throws. */
   @OnElected('orders')
   checkBeforeSelling(): void {
     this.compare();
@@ -108,7 +119,22 @@ export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
 
   private compare(): void {
     if (!this.isBehind) return;
-    const counts = { inLog: this.machine.ledger.orderCount, inCopy: this.required };
-    this.error ??= new LostOrdersError(resolve(this.config.ordersCsvPath), counts);
+    if (this.isOwnCopy) this.fail(this.machine.ledger.orderCount);
+    else this.comparison ??= this.compareWithOtherStore();
+  }
+
+  private async compareWithOtherStore(): Promise<void> {
+    const { ledger } = this.machine;
+    const inLog = ledger.orderCount;
+    const isSameHistory = inLog > 0 && (await beginsWithOrders(this.config.ordersCsvPath, ledger));
+    // Another leader may have placed orders in the meantime, and the projection then has taken over the file.
+    if (!this.isBehind) return;
+    if (isSameHistory) return this.fail(inLog);
+    this.required = 0;
+    this.projection.replaceAtFirstOrder();
+  }
+
+  private fail(inLog: number): void {
+    this.error ??= new LostOrdersError(resolve(this.config.ordersCsvPath), { inLog, inCopy: this.required });
   }
 }

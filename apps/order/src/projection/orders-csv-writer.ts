@@ -38,6 +38,7 @@ export class OrdersCsvWriter {
   private scan: Scan | undefined;
   /** Whether a snapshot has replaced the ledger's orders since the file was opened. */
   private isLedgerReplaced = false;
+  private isOfOtherStore = false;
 
   constructor(
     private readonly csv: CsvCopy,
@@ -59,6 +60,11 @@ export class OrdersCsvWriter {
     this.isLedgerReplaced = true;
   }
 
+  /** Makes the writer archive the file, even if its first rows happen to equal the ledger's orders. */
+  noteOtherStore(): void {
+    this.isOfOtherStore = true;
+  }
+
   /**
    * Resolves when the file has every order of the ledger. A call that rejects can be repeated.
    *
@@ -70,6 +76,7 @@ export class OrdersCsvWriter {
       const { scan } = this;
       if (scan === undefined) await this.open();
       else if (this.isLedgerReplaced) await this.close();
+      else if (this.isOfOtherStore) await this.archive();
       else if (this.isVerified && scan.hasExtraTimes) await this.archive(lostTimes);
       else if (this.isVerified && this.isOutdated(scan)) await this.rewrite(scan.rowCount);
       else if (this.isUpToDate) return;
@@ -136,6 +143,7 @@ export class OrdersCsvWriter {
   private async archive(cause?: string): Promise<void> {
     await this.close();
     this.warn(await this.csv.archive(cause));
+    this.isOfOtherStore = false;
   }
 
   /** Replaces the file with one that has at least its `rowCount` orders, in the current columns. */

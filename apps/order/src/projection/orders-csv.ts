@@ -54,6 +54,24 @@ export function csvRows(orders: readonly PlacedOrder[], columns: Columns): strin
   return stringify(rows, { ...spreadsheetCsvOptions.rows, cast: { string: toSpreadsheetText } });
 }
 
+/**
+ * Whether a parsed row, with its cells by title, records this order. Any release may have written it, so its texts may
+ * be unescaped, and a computed field counts only if both sides have it.
+ */
+export function isRowOf(row: Readonly<Record<string, string>>, order: PlacedOrder): boolean {
+  const hasContent = content.every((column) => {
+    const text = String(order[column] ?? '').toWellFormed();
+    const cell = row[column] ?? '';
+    return cell === text || cell === toSpreadsheetText(text);
+  });
+  return (
+    hasContent &&
+    Object.values(computedColumns).every(
+      ({ title, cellOf }) => !row[title] || row[title] === (cellOf(order) ?? row[title]),
+    )
+  );
+}
+
 export function timeCellOf(order: PlacedOrder): string {
   return computedColumns.time.cellOf(order) ?? '';
 }

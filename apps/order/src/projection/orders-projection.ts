@@ -47,6 +47,12 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     this.ordersAwaited = count;
   }
 
+  /** Leaves a file of another store untouched until the ledger has an order, and then archives it. */
+  replaceAtFirstOrder(): void {
+    this.writer.noteOtherStore();
+    this.waitForOrders(1);
+  }
+
   onApplicationBootstrap(): void {
     this.isRunning = true;
     this.writeIfDue();

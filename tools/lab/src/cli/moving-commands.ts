@@ -173,7 +173,7 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
           env === undefined
             ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${engine ? engineHint(engine) : ''}`
             : isOnServer
-              ? `The server in ${settingsName(env)} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
+              ? `The server in ${settingsName(env)} has ${imported}, as exported; every invariant holds. If the old store has later orders, accept their loss on every replica (docs/store/database.md#restore-a-store-on-a-server). Then start the services on all machines, without another import.`
               : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
         return [result, ...replacedLines(report, options), ...restockLines(report), reissueWarning(orders)].join('\n');
       });
