@@ -147,6 +147,20 @@ describe('OrdersProjection (writes orders.csv)', () => {
     expect(await archives()).toEqual([old]);
   });
 
+  it("archives another store's file at the first order, even if that order equals its first row", async () => {
+    const old = '\ufeffnumber,name,quantity\n0,tux,1\n1,fox,1\n';
+    await writeFile(path, old);
+    const { projection, order } = replica();
+    projection.replaceAtFirstOrder();
+    projection.onApplicationBootstrap();
+
+    order('tux');
+    await projection.onApplicationShutdown();
+
+    expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n');
+    expect(await archives()).toEqual([old]);
+  });
+
   it('includes orders that arrived in a snapshot', async () => {
     const ahead = replica();
     ahead.order('tux');
