@@ -50,6 +50,12 @@ describe('a leader with the orders.csv of another store name', () => {
     expect(await isPlaced()).toBe(false);
   });
 
+  it('does not complete its election if the file continues the log', async () => {
+    const started = await check('0,tux,1\n1,fox,2\n');
+
+    await expect(started.checkBeforeSelling()).rejects.toThrow('lacks those from number 1');
+  });
+
   it('places orders once it has found that a longer file has other orders', async () => {
     const started = await check('0,fox,1\n1,fox,2\n');
 

@@ -98,10 +98,14 @@ export class LostOrdersCheck implements OnModuleInit, OnModuleDestroy {
     });
   }
 
-  /** A new leader has applied the whole log, and could record sales before the next poll. It resigns if this throws. */
+  /**
+   * A new leader has applied the whole log, and could record sales before the next poll. It reports that it serves only
+   * when this method has resolved, and otherwise resigns.
+   */
   @OnElected('orders')
-  checkBeforeSelling(): void {
+  async checkBeforeSelling(): Promise<void> {
     this.compare();
+    if (this.isBehind && this.comparison !== undefined) await this.comparison;
     this.report?.();
     if (this.error !== undefined) throw this.error;
   }
