@@ -64,7 +64,7 @@ export class CorrectionsService {
       case 'removed':
         return new ProblemError(
           'unknown-product',
-          `The toy '${name}' was removed earlier. To sell it again, import a toy list that contains it.`,
+          `The toy '${name}' was removed earlier. To sell it again, import a toy list that contains it, with --bring-back.`,
         );
       case 'too_many_removed':
         return new ProblemError(

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
+import { jsonPost } from '@toystore/cluster/testing';
 import { firstImportFile, toyListBytesMax, type ToyListReading } from '@toystore/contracts';
 import { type InitialStock, initialStockToken } from '@toystore/domain/catalog';
 import { CatalogApp } from '../testing/catalog-app.js';
@@ -33,6 +34,11 @@ async function start(env: Record<string, string>): Promise<CatalogApp> {
   catalog = undefined;
   catalog = await CatalogApp.start({ store, folder, env });
   return catalog;
+}
+
+async function remove(app: CatalogApp, name: string): Promise<void> {
+  const { statusCode } = await app.call(jsonPost('/toys/corrections', { key: 'k', action: 'remove', name }));
+  expect(statusCode).toBe(200);
 }
 
 const savedReport = async (): Promise<unknown> => JSON.parse(await readFile(join(folder, firstImportFile), 'utf8'));
@@ -119,6 +125,37 @@ describe.each([
         body: { detail: expect.stringMatching(message) },
       });
     expect(await app.quantityOf('Drum')).toBeUndefined();
+  });
+
+  it('leaves a removed toy out and names it, also after a restart, until bring-back is set', async () => {
+    await remove(await start(bothStocks), 'Top');
+    const app = await start(bothStocks);
+    const rows = `name,quantity,price\nTop,3,2\nDrum,1,5\n${padding}`;
+    const top = { name: 'Top', quantity: 3, priceCents: 200 };
+
+    for (const query of ['apply=false', 'apply=true', 'apply=true&bring-back=false'])
+      expect((await app.sendToys(rows, query)).body).toMatchObject({
+        leftOut: [top],
+        reading: { warnings: [{ message: expect.stringMatching(/removed: "Top".*--bring-back/) }] },
+      });
+    expect((await app.sendToys(rows, 'apply=false&bring-back=true')).body).toMatchObject({ added: [top] });
+    expect([await app.quantityOf('Top'), await app.quantityOf('Drum')]).toEqual([undefined, 1]);
+
+    const { body } = await app.sendToys(rows, 'apply=true&bring-back=true');
+
+    expect(body).not.toHaveProperty('leftOut');
+    expect(await app.quantityOf('Top')).toBe(3);
+  });
+
+  it('changes nothing if it has only a removed toy, although that toy would now get another name', async () => {
+    const app = await start(bothStocks);
+    const header = 'Title,Option1 Value,Qty,Price\n';
+    await app.sendToys(`${header}Red kite,red,1,2\nRed kite,blue,1,2\n`, 'apply=true');
+    await remove(app, 'Red kite (red)');
+
+    const { body } = await app.sendToys(`${header}Red kite,red,1,2\n${padding}`, 'apply=true');
+
+    expect(body).toMatchObject({ applied: true, added: [], leftOut: [{ name: 'Red kite (red)' }] });
   });
 
   it.each([

@@ -3,10 +3,10 @@ import { type ToyImportReport, toyListBytesMax } from '@toystore/contracts';
 import {
   CatalogEpoch,
   CatalogLeadership,
-  type ImportOutcome,
   ImportToys,
   StockStateMachine,
   StoredSettings,
+  type ToyImportOutcome,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
 import { type ParsedList, problemLines, withWarnings } from '@toystore/toy-list';
@@ -53,13 +53,15 @@ export class ToysService {
     // A catalog that was deposed during the parse would compare the list with outdated products.
     if (!this.leadership.isServing) throw notLeader(this.leadership.notLeader());
 
+    const { bringBack } = list;
     const namesBefore = this.machine.ledger.list().map(({ name }) => name);
-    const outcome = apply ? await this.commit(list) : this.importToys.preview(list.toys, list.fields);
+    const outcome = apply ? await this.commit(list) : this.importToys.preview(list.toys, list.fields, { bringBack });
     if (outcome.kind === 'too_many')
       throw invalidList(`with it there would be ${outcome.count} toys, more than the catalog may have`);
     if (apply) this.logger.log(describeImport(outcome));
 
-    const { added, repriced, updated, unchanged, unlisted } = outcome.plan;
+    const { plan, leftOut } = outcome;
+    const { added, repriced, updated, unchanged, unlisted } = plan;
     return {
       applied: apply,
       added: [...added],
@@ -67,7 +69,8 @@ export class ToysService {
       ...(updated && { updated: updated.length }),
       unchanged,
       unlisted,
-      reading: withWarnings(list.reading, list.toys, namesBefore),
+      ...(leftOut.length > 0 && { leftOut: [...leftOut] }),
+      reading: withWarnings(list.reading, list.toys, namesBefore, leftOut),
     };
   }
 
@@ -76,8 +79,12 @@ export class ToysService {
       throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
     if (body.length > toyListBytesMax)
       throw invalidList(`it has ${body.length} bytes, and a toy list may have at most ${toyListBytesMax}`);
-    const existing = new Map(this.machine.ledger.list().map(({ name, priceCents }) => [name, priceCents]));
-    const list = await this.parser.parse(body, { options, existing, currency: this.settings.effective.currency });
+    const { ledger } = this.machine;
+    const [existing, removed] = [ledger.list(), ledger.listRemoved()].map(
+      (toys) => new Map(toys.map(({ name, priceCents }) => [name, priceCents])),
+    );
+    const { currency } = this.settings.effective;
+    const list = await this.parser.parse(body, { options, existing, removed, currency });
     if (list.kind === 'valid') return list;
     const lines = problemLines(list, 'Choose an option for each problem and add it to the command.');
     throw invalidList(`\n${lines.join('\n')}`);
@@ -92,9 +99,9 @@ export class ToysService {
       );
   }
 
-  private async commit({ toys, fields }: ValidList): Promise<ImportOutcome> {
+  private async commit({ toys, fields, bringBack }: ValidList): Promise<ToyImportOutcome> {
     try {
-      return await this.importToys.import(toys, operatorDeadline(), fields);
+      return await this.importToys.import(toys, operatorDeadline(), fields, { bringBack });
     } catch (error) {
       throw toRetryableProblem('The import may not be complete; repeat it', error, this.leadership);
     }
@@ -102,11 +109,12 @@ export class ToysService {
 }
 
 /** An import has no idempotency key, so its retry cannot be distinguished from another import that changes nothing. */
-function describeImport({ plan }: Extract<ImportOutcome, { kind: 'imported' }>): string {
+function describeImport({ plan, leftOut }: Extract<ToyImportOutcome, { kind: 'imported' }>): string {
   const { added, repriced, updated = [], unchanged } = plan;
   const counts = `${added.length} added, ${repriced.length} repriced, ${updated.length} updated, ${unchanged} unchanged`;
   const isEmpty = added.length + repriced.length + updated.length === 0;
-  return `Import: ${counts}${isEmpty ? ' (repeated, or already up to date)' : ''}`;
+  const removed = leftOut.length > 0 ? `, ${leftOut.length} left out as removed` : '';
+  return `Import: ${counts}${removed}${isEmpty ? ' (repeated, or already up to date)' : ''}`;
 }
 
 function invalidList(why: string): ProblemError {

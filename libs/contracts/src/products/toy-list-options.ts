@@ -1,4 +1,4 @@
-/** The options for parsing an imported product file. Each is a flag of `lab toys import` and a query parameter. */
+/** The options for importing a product file. Each is a flag of `lab toys import` and a query parameter. */
 export const toyListOptions = [
   {
     name: 'column',
@@ -14,6 +14,7 @@ export const toyListOptions = [
   { name: 'default-quantity', value: 'count', help: 'the stock of toys that have no count' },
   { name: 'decimal-mark', value: 'mark', help: 'point or comma, for numbers such as 1.000' },
   { name: 'round-prices', value: undefined, help: 'round prices that have more than two decimals' },
+  { name: 'bring-back', value: undefined, help: 'add the listed toys that were removed, with their listed stock' },
 ] as const;
 
 export type ToyListOptionName = (typeof toyListOptions)[number]['name'];

@@ -132,6 +132,13 @@ export class ToyImportReport {
   @IntegerProperty({ description: 'toys in the catalog that are not in the list; they are kept' })
   unlisted!: number;
 
+  @ListProperty(StockItem, {
+    countMax: productsMax,
+    optional: true,
+    description: 'listed toys that stay removed because the option bring-back is not set, if any',
+  })
+  leftOut?: StockItem[];
+
   @MessageProperty(ToyListReading, { optional: true })
   reading?: ToyListReading;
 }

@@ -1,6 +1,6 @@
 export { type CorrectionOutcome, CorrectToys } from './corrections/correct-toys.js';
 export { TakeDebits, type TakenDebits } from './debits/take-debits.js';
-export { ImportToys } from './import/import-toys.js';
+export { ImportToys, type ToyImportOutcome } from './import/import-toys.js';
 export { CatalogEpoch } from './opening/catalog-epoch.js';
 export { CatalogLeadership, hasStandbysToken } from './opening/catalog-leadership.js';
 export { CatalogOpening } from './opening/catalog-opening.js';

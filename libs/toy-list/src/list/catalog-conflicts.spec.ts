@@ -4,9 +4,9 @@ import { problemLines } from './problem-lines.js';
 import { parseToys } from './toys-csv.js';
 
 /** Returns the toys as "name quantity cents", or the error. Every existing toy costs 12. */
-function read(rows: string, names: readonly string[] = [], options = ''): string {
-  const existing = new Map(names.map((name) => [name, 1200]));
-  const file = parseToys(rows.replaceAll(' / ', '\n'), { options: optionsInSetting(options), existing });
+function read(rows: string, names: readonly string[] = [], options = '', removedNames: readonly string[] = []): string {
+  const [existing, removed] = [names, removedNames].map((each) => new Map(each.map((name) => [name, 1200])));
+  const file = parseToys(rows.replaceAll(' / ', '\n'), { options: optionsInSetting(options), existing, removed });
   return file.kind === 'valid'
     ? file.toys.map((toy) => `${toy.name} ${toy.quantity} ${toy.priceCents}`).join('; ')
     : problemLines(file, '').join('\n');
@@ -231,7 +231,23 @@ describe.each(['', 'red'])('--long-names shorten, for similar names with the opt
     expect(list([a, b], names)).toContain(JSON.stringify(untagged));
   });
 
-  it('accepts those rows after the new name is edited, or the old toy is removed', () => {
+  const afterRemoval = (titles: readonly string[], names: readonly string[], removed: string, more = ''): string => {
+    const rows = ['Title,Option1 Value,Qty,Price', ...titles.map((title) => `${title},${option},1,12`)];
+    return read(rows.join(' / '), names, `--long-names shorten ${more}`, [removed]).replaceAll(' 1 1200', '');
+  };
+
+  it('keeps the name of a removed toy, unless an existing toy has the row’s other name', () => {
+    expect(afterRemoval([a], [], tagA)).toBe(tagA);
+    expect(afterRemoval([a], [untagged], tagA)).toBe(untagged);
+  });
+
+  it('rejects two rows for a removed untagged toy, until --bring-back adds both', () => {
+    expect(afterRemoval([a, b], [], untagged)).toMatch(/line 2: .*removed toy[^]*--bring-back/);
+    expect(afterRemoval([a, b], [], untagged, '--bring-back')).toBe(`${tagA}; ${tagB}`);
+    expect(afterRemoval([a, b], [tagA, tagB], untagged)).toBe(`${tagA}; ${tagB}`);
+  });
+
+  it('accepts those rows after the new name is edited, or without the old toy', () => {
     expect(namesOf([a, `Big ${b}`], [untagged])).toEqual([untagged, expect.stringMatching(/^Big /)]);
     expect(namesOf([a, b], ['Kite'])).toEqual([tagA, tagB]);
   });

@@ -33,21 +33,23 @@ export function renamedToys(rows: readonly ProductRow[], context: NamingContext)
   });
 }
 
-/** Finds the rows that `--long-names shorten` cannot name, because several rows may be the same existing toy. */
+/** Finds the rows that `--long-names shorten` cannot name, because several rows may be the same stored toy. */
 export function contestedNames(
   rows: readonly ProductRow[],
   context: NamingContext,
 ): readonly (ToyProblem & { readonly line: number })[] {
-  if (context.options.longNames !== 'shorten' || context.existing.size === 0) return [];
+  const { options, existing, removed } = context;
+  if (options.longNames !== 'shorten' || existing.size + removed.size === 0) return [];
   const names = listNames(rows, context);
   return rows.flatMap(({ row: { line } }, offset) => {
     const contested = names[offset]?.contested;
     if (contested === undefined) return [];
+    const isRemoved = removed.has(contested);
+    const steps = isRemoved ? 'import' : 'remove the existing toy with toys remove NAME, and import';
     return {
-      where: `line ${line}: this name and another are both shortened to that of the existing toy ${quoted(contested)}`,
+      where: `line ${line}: this name and another are both shortened to that of the ${isRemoved ? 'removed' : 'existing'} toy ${quoted(contested)}`,
       wanted: 'clear which row is that toy',
-      advice:
-        'Edit the start of the name of each other toy. Or remove the existing toy with toys remove NAME: the import then adds it again, with a tag and with the stock in this list.',
+      advice: `Edit the start of the name of each other toy. Or ${steps} with --bring-back, which adds it again, with a tag and with the stock in this list.`,
       line,
     };
   });

@@ -4,21 +4,38 @@ import type { Toy } from '../rows/toy-rows.js';
 import { quoted, samples } from '../toys-problem.js';
 
 const pairsShownMax = 5;
+/** This many names of any length fit into a warning. */
+const removedShownMax = 12;
 
 /**
- * Adds warnings about free toys, and about new names that look like another name, to an import report.
+ * Adds warnings about removed toys, free toys, and new names that look like another name, to an import report.
  *
  * @param existing the names in the catalog before the import
+ * @param leftOut the listed toys that stay removed
  */
 export function withWarnings(
   reading: ToyListReading,
-  toys: readonly Toy[],
+  listed: readonly Toy[],
   existing: readonly string[],
+  leftOut: readonly Toy[] = [],
 ): ToyListReading {
+  const removed = new Set(leftOut.map(({ name }) => name));
+  const toys = listed.filter(({ name }) => !removed.has(name));
   const rest = { ...reading };
   delete rest.warnings;
-  const warnings = [...freeToys(toys), ...similarNames(toys, existing)].map((message) => ({ message }));
+  const warnings = [...freeToys(toys), ...similarNames(toys, existing), ...removedToys([...removed])].map(
+    (message) => ({ message }),
+  );
   return warnings.length === 0 ? rest : { ...rest, warnings };
+}
+
+function removedToys(names: readonly string[]): readonly string[] {
+  if (names.length === 0) return [];
+  const shown = names.slice(0, removedShownMax).map((name) => JSON.stringify(name));
+  const rest = names.length > shown.length ? `, and ${names.length - shown.length} more, which --json lists` : '';
+  return [
+    `the import leaves out the toys that were removed: ${shown.join(', ')}${rest}. To sell them again with their listed stock, add --bring-back.`,
+  ];
 }
 
 function freeToys(toys: readonly Toy[]): readonly string[] {

@@ -1,8 +1,8 @@
 import { type ProductDetails, productsMax, toyListBytesMax, type ToyListReading } from '@toystore/contracts';
 import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-parents.js';
-import type { ExistingToys } from '../rows/list-names.js';
+import type { ExistingToys, NamingContext } from '../rows/list-names.js';
 import { describeUnused } from '../table/column-candidates.js';
-import { type GivenOptions, type ListOptions, readListOptions } from '../table/list-options.js';
+import { type GivenOptions, readListOptions } from '../table/list-options.js';
 import { contestedNames, pricesSetToCost, renamedToys, withdrawnToys } from './catalog-conflicts.js';
 import { checkCurrency } from './list-currency.js';
 import { listReading } from './list-reading.js';
@@ -32,6 +32,8 @@ interface ValidList {
   readonly toys: readonly Toy[];
   /** The optional product fields for which the list has a column. Absent if there are none. */
   readonly fields?: readonly (keyof ProductDetails)[];
+  /** Set by `--bring-back`. `toys` includes the removed toys either way. */
+  readonly bringBack?: true;
   readonly reading: ToyListReading;
 }
 
@@ -42,7 +44,9 @@ interface ParseOptions {
   readonly encoding?: string | undefined;
   readonly options?: GivenOptions;
   /** The catalog that the list is for. By default, it is empty. */
-  readonly existing?: ExistingToys;
+  readonly existing?: ExistingToys | undefined;
+  /** The toys that were removed from that catalog. */
+  readonly removed?: ExistingToys | undefined;
   /** The ISO 4217 code of the store's currency. Without it, a list may be in any currency. */
   readonly currency?: string | undefined;
 }
@@ -59,24 +63,20 @@ const rowsMax = 5 * productsMax;
  */
 export function parseToys(
   list: Uint8Array | string,
-  { encoding, options = {}, existing = new Map(), currency }: ParseOptions = {},
+  { encoding, options = {}, existing = new Map(), removed = new Map(), currency }: ParseOptions = {},
 ): ParsedList {
   try {
     const text =
       typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, options.encoding?.at(-1) ?? encoding);
-    return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options), existing, currency);
+    return readToys(text.replace(/\r\n?/g, '\n'), { options: readListOptions(options), existing, removed }, currency);
   } catch (error) {
     if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
     throw error;
   }
 }
 
-function readToys(
-  text: string,
-  options: ListOptions,
-  existing: ExistingToys,
-  storeCurrency: string | undefined,
-): ParsedList {
+function readToys(text: string, given: Omit<NamingContext, 'columns'>, storeCurrency: string | undefined): ParsedList {
+  const { options } = given;
   const { header, rows, above } = findToyTable(text, rowsMax, options);
   const columns = assignColumns(header, rows, options);
   const selection = selectRows(rows, columns);
@@ -96,7 +96,7 @@ function readToys(
     ...titles,
     ...selection.skipped.map((row) => ({ ...row, reason: lostStock.get(row.line) ?? row.reason })),
   ];
-  const withdrawn = withdrawnToys(selection, { columns, options, existing });
+  const withdrawn = withdrawnToys(selection, { ...given, columns });
   if (withdrawn.length > 0)
     return { kind: 'invalid', problems: shortened(withdrawn), reading: listReading(columns, { skipped }) };
   const suspected = options.ignoreOthers ? [] : suspectedParents(columns, selection);
@@ -109,7 +109,7 @@ function readToys(
 
   const figures = new ToyFigures(selection.sold, columns, options, storeCurrency);
   const currency = checkCurrency(figures.currency, storeCurrency);
-  const context = { columns, figures, options, existing };
+  const context = { ...given, columns, figures };
   const { toys, problems, ...read } = readToyRows(selection, context);
   const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted };
   const reading = { ...listReading(columns, findings), ...currency };
@@ -136,7 +136,13 @@ function readToys(
       wanted: `split into lists that need at most ${storedBytesMax}`,
     });
   const { fields } = columns;
-  return { kind: 'valid', toys, ...(fields.length > 0 && { fields }), reading: withWarnings(reading, toys, []) };
+  return {
+    kind: 'valid',
+    toys,
+    ...(fields.length > 0 && { fields }),
+    ...(options.bringBack && { bringBack: true }),
+    reading: withWarnings(reading, toys, []),
+  };
 }
 
 /** Skipping rows cannot help a list without any toy, so this reports the problems of the skipped rows too. */

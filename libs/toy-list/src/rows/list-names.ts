@@ -20,6 +20,7 @@ export interface NamingContext {
   readonly columns: ToyColumns;
   readonly options: ListOptions;
   readonly existing: ExistingToys;
+  readonly removed: ExistingToys;
 }
 
 /** `text` is the toy's name, after any shortening. */
@@ -29,14 +30,28 @@ export type ListedName = ToyName & ShortenedName;
 const repeatedOptionsMax = 3;
 
 /**
- * Names the toy of each row. An option that the title repeats is appended only if it distinguishes rows with that title.
+ * Names the toy of each row. The row of a removed toy keeps that toy's spelling, because the import would otherwise
+ * add it again as a new toy.
+ */
+export function listNames(rows: readonly ProductRow[], context: NamingContext): readonly ListedName[] {
+  const { columns, options, existing, removed } = context;
+  const parts = rows.map((row) => namePartsOf(row, columns));
+  const names = namesOf(parts, context);
+  const isNew = ({ text, contested }: ListedName): boolean => !existing.has(contested ?? text) && !removed.has(text);
+  if (removed.size === 0 || !names.some(isNew)) return names;
+  const former = namesOf(parts, { ...context, existing: new Map([...removed, ...existing]) });
+  return names.map((name, offset) => {
+    const other = former[offset] ?? name;
+    const isContested = !options.bringBack && other.contested !== undefined;
+    return isNew(name) && (removed.has(other.text) || isContested) ? other : name;
+  });
+}
+
+/**
+ * An option that the title repeats is appended only if it distinguishes rows with that title.
  * That depends on the other rows, so a row keeps the spelling under which the catalog has it.
  */
-export function listNames(
-  rows: readonly ProductRow[],
-  { columns, options, existing }: NamingContext,
-): readonly ListedName[] {
-  const parts = rows.map((row) => namePartsOf(row, columns));
+function namesOf(parts: readonly NameParts[], { columns, options, existing }: NamingContext): readonly ListedName[] {
   const named = (keeps: (option: VariantOption) => boolean): readonly ListedName[] => {
     const names = parts.map((each) => nameWith(each, (option) => !option.isInTitle || keeps(option)));
     const short = options.longNames === 'shorten' ? shortenedNames(names, existing) : [];
@@ -54,7 +69,7 @@ export function listNames(
   const knownAt = (offset: number): ListedName | undefined => known.find((names) => names[offset])?.[offset];
   // The bits of `kept` select the repeated options.
   for (let kept = 1; kept < 2 ** Math.min(repeatedCount, repeatedOptionsMax); kept++) {
-    if (existing.size === 0 || rows.every((_, offset) => knownAt(offset))) break;
+    if (existing.size === 0 || parts.every((_, offset) => knownAt(offset))) break;
     const selected = new Set(repeated.flatMap((each) => each.filter((_, bit) => ((kept >> bit) & 1) === 1)));
     known.push(
       unambiguousIn(

@@ -36,6 +36,7 @@ export interface ListOptions {
   readonly skip: readonly string[];
   readonly skipInvalid: boolean;
   readonly roundPrices: boolean;
+  readonly bringBack: boolean;
   readonly longNames: 'reject' | 'shorten' | 'skip';
   readonly defaultQuantity: number | undefined;
   readonly decimalMark: DecimalMark | undefined;
@@ -68,6 +69,7 @@ export function readListOptions(given: ToyListOptions): ListOptions {
     skip: given.skip ?? [],
     skipInvalid: isSet('skip-invalid'),
     roundPrices: isSet('round-prices'),
+    bringBack: isSet('bring-back'),
     longNames: longNames as ListOptions['longNames'],
     defaultQuantity: quantity === undefined ? undefined : Number(quantity),
     decimalMark: mark === undefined ? undefined : mark === 'point' ? '.' : ',',

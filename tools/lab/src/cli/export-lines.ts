@@ -34,7 +34,8 @@ function adjustmentLine({ name, units, reason }: StockAdjustment): string {
   const explanations: Readonly<Record<StockAdjustment['reason'], string>> = {
     'lost-orders': 'for lost orders. These units stay out of stock',
     'lost-restock': 'because more was ordered than the catalog had. Its stock is 0',
-    'lost-toy': 'because the catalog lacks this toy. It is not for sale until you import it again',
+    'lost-toy':
+      'because the catalog lacks this toy. It is not for sale until you import it with toys import --bring-back',
   };
   return `Adjusted ${JSON.stringify(name)} by ${units > 0 ? '+' : ''}${units} ${explanations[reason]}.`;
 }

@@ -172,7 +172,8 @@ Exports of shop systems:
 Over HTTP, the options are query parameters of the catalog's POST /toys/imports, such as
 ?apply=true&ignore=Notes, with up to 4,000 characters.
 
-JSON output: {"applied","added","repriced","unchanged","unlisted","reading"}
+JSON output: {"applied","added","repriced","unchanged","unlisted","leftOut","reading"}
+"leftOut" has the listed toys that stay removed, if any.
 "reading" has "columnsUsed", "columnsIgnored", up to 1,000 rows in "skipped" and "adjusted",
 "skippedCount", "adjustedCount", the list's "currency" or "currencySign", and "storeCurrency" if
 the store's currency does not use that sign.`,
@@ -203,6 +204,7 @@ JSON output: {"before","after","replayed","endedRollback"}, where a toy is
 
   'toys remove': `${correctionNotes}
 
+An import leaves a removed toy out, unless it has --bring-back.
 Removed toys do not count towards the limit of 10,000 toys, and have a separate limit of 50,000.
 
 JSON output: {"before","replayed","endedRollback"}`,
@@ -222,7 +224,7 @@ the whole logs of the most up-to-date order replica and catalog as committed, an
   - Orders that only the catalog still stores in full are added.
   - Units that the catalog sold to lost orders stay out of stock, and are booked as an adjustment.
   - Orders that the catalog lacks are deducted from the stock.
-  - Toys that the catalog lacks count as removed, until you import them again.
+  - Toys that the catalog lacks count as removed, until you import them with --bring-back.
 The shop settings come from --env, or else from the folder's record. The file is written, but the
 exit code is 1, if no catalog is intact, its history differs from that of the orders, or an
 orders.csv has later orders ("problems").

@@ -95,7 +95,7 @@ function catalogProblems({ folders, replica, catalog }: FoundMembers, store: Rec
   if (catalog === undefined) {
     const copies = csvCopies('catalog', folders).join(' or ');
     return [
-      `NO INTACT CATALOG WAS FOUND, so the file has the orders but no toys for sale. Add the toys to the new store with toys import, from ${copies ? `the CSV copy ${copies}` : "your toy list or a catalog's catalog.csv"}.`,
+      `NO INTACT CATALOG WAS FOUND, so the file has the orders but no toys for sale. Add the toys to the new store with toys import --bring-back, from ${copies ? `the CSV copy ${copies}` : "your toy list or a catalog's catalog.csv"}.`,
     ];
   }
   // The two groups have unrelated ids, but an import always creates both.

@@ -10,6 +10,7 @@ import {
 import type { StockCommand, StockResult } from '../stock/stock-command.js';
 
 type Proposal = Promise<Outcome<StockResult>>;
+type Change = { readonly command: StockCommand } & Pick<ProposeOptions, 'needs'>;
 
 /** An entry that changes nothing in any release. Once it is applied, so is every earlier entry. */
 const barrier: StockCommand = { kind: 'restock', names: [], level: 0 };
@@ -37,20 +38,39 @@ export class PriceGate {
     @InjectElection('catalog') private readonly election: Election,
   ) {}
 
-  /** Proposes a command that may change a price or add a toy. Every such command must pass through this method. */
+  /** Proposes a command that may change a price, or add or remove a toy. Every such command must pass this gate. */
   proposeChange(command: StockCommand, options: ProposeOptions): Proposal {
-    return this.inTurn(async () => {
-      this.settledTerm = undefined;
-      return { proposal: this.log.propose(command, options) };
-    });
+    return this.inTurn(async () => ({ proposal: this.change(command, options) }));
   }
 
   /** Calls `propose` when the applied prices are those at which its entry will be applied. It must not wait first. */
   atSettledPrices(propose: () => Proposal): Proposal {
     return this.inTurn(async () => {
-      while (this.settledTerm !== this.election.state().term) this.settledTerm = (await this.log.propose(barrier)).term;
+      while (!this.isSettled()) this.settledTerm = (await this.log.propose(barrier)).term;
       return { proposal: propose() };
     });
+  }
+
+  /**
+   * Proposes a change that depends on which toys exist. It calls `decide` when every earlier change is applied.
+   *
+   * @param deadline - The deadline of the wait and of the proposal, as for `ReplicatedLog.propose`.
+   */
+  proposeSettledChange(decide: () => Change, deadline?: number): Proposal {
+    return this.inTurn(async () => {
+      while (!this.isSettled()) this.settledTerm = (await this.log.propose(barrier, { deadline })).term;
+      const { command, needs } = decide();
+      return { proposal: this.change(command, { deadline, needs }) };
+    });
+  }
+
+  private change(command: StockCommand, options: ProposeOptions): Proposal {
+    this.settledTerm = undefined;
+    return this.log.propose(command, options);
+  }
+
+  private isSettled(): boolean {
+    return this.settledTerm === this.election.state().term;
   }
 
   /** A step wraps its proposal in an object, so that the next step does not wait for the commit. */

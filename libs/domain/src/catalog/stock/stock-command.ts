@@ -81,7 +81,10 @@ export interface RestockCommand {
   readonly level: number;
 }
 
-/** Adds new toys and updates prices from a list. Existing stock and products that are not in the list are unchanged. */
+/**
+ * Adds new toys and updates prices from a list. Existing stock and products that are not in the list are unchanged. It
+ * brings back every removed product that it contains, so the leader leaves out those that must stay removed.
+ */
 export interface ImportCommand {
   readonly kind: 'import';
   readonly products: readonly InitialProduct[];

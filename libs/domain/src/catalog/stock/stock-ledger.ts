@@ -182,7 +182,11 @@ export class StockLedger {
     return this.similarNames.search(name, countMax);
   }
 
-  /** The stock counters of the products that were removed and not imported again. Their stock is 0. */
+  isRemoved(name: string): boolean {
+    return this.removed.has(name);
+  }
+
+  /** The stock counters of the products that were removed and not brought back. Their stock is 0. */
   listRemoved(): readonly ProductFigures[] {
     return [...this.removed.values()];
   }
