@@ -23,3 +23,36 @@ it('an image row without a type is no suspected parent, although a column has it
 
   expect(toysOf(list)).toEqual(['Red Kite 4 1200']);
 });
+
+describe('a row without a count whose name starts the names of other rows', () => {
+  const list = (header: string, ids: string, stock = ''): string => {
+    const rows = [`Train,${stock},2`, 'Train track,4,3', 'Train bridge,6,4'];
+    return [header, ...ids.split(' ').map((id, offset) => `${id},${rows[offset]}`)].join('\n');
+  };
+
+  it.each([
+    ['handle', list('Handle,Name,Stock,Price', 'train train-track train-bridge')],
+    ['type', list('Type,Name,Stock,Regular price', 'simple simple simple')],
+    ['type among other types', list('Item,Name,Stock,Price', 'Product Product Product') + '\nImage,,,'],
+  ])('is a toy if its %s says so', (_, rows) => {
+    expect(toysOf(rows, '--default-quantity 7')).toEqual(['Train 7 200', 'Train track 4 300', 'Train bridge 6 400']);
+  });
+
+  it('is a toy of a shop system, even if its stock happens to be their total', () => {
+    expect(toysOf(list('Type,Name,Stock,Regular price', 'simple simple simple', '10'))).toContain('Train 10 200');
+  });
+
+  it('is a toy of a shop system, even if a column that the shop has added refers to it', () => {
+    const rows = 'Type,SKU,Name,Stock,Regular price,Fits\nsimple,T1,Train,,2,\nsimple,B,Bridge,6,4,T1';
+
+    expect(toysOf(rows, '--default-quantity 7')).toEqual(['Train 7 200', 'Bridge 6 400']);
+  });
+
+  it.each([
+    ['has only a SKU', list('SKU,Name,Stock,Price', 'a b c')],
+    ['has a category as its type', list('Type,Name,Stock,Price', 'wood wood wood')],
+    ['has their total stock in a hand-made list', list('Handle,Name,Stock,Price', 'a b c', '10')],
+  ])('remains a suspected parent if it %s', (_, rows) => {
+    expect(messageOf(rows, '--default-quantity 7')).toContain('line 2: "Train" looks like the parent');
+  });
+});

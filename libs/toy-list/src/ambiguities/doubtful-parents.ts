@@ -1,8 +1,16 @@
-import { identifierHeader, optionHeader, optionLikeHeader, variantNameHeader } from '../table/column-words.js';
+import {
+  identifierHeader,
+  kindHeader,
+  optionHeader,
+  optionLikeHeader,
+  variantNameHeader,
+} from '../table/column-words.js';
 import { describingOptions, linesOf, stockOf } from '../rows/inferred-parents.js';
 import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
 import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
 import { isAttachment, type RowSelection } from '../rows/rows-for-sale.js';
+import { foldedOnce } from '../rows/once-per-cell.js';
+import { inertColumns } from '../table/shop-layouts.js';
 import { cellOf, type ToyColumns } from '../table/toy-columns.js';
 import { toyNameOf } from '../rows/toy-name.js';
 import { confirmChoice, isConfirmed, skipChoices } from './parent-choices.js';
@@ -60,7 +68,9 @@ function unusedReferences(columns: ToyColumns, selection: RowSelection): readonl
   // An image or a video has an id of its own, or its product's handle, but is never a parent.
   const products = all.filter((each) => !isAttachment(each, columns)).map(({ row }) => row);
   const keys = keyIndexes(header, products, roles.get('name')?.[0] ?? -1);
-  const decided = new Set([...[...roles.values()].flat(), ...dismissed, ...empty]);
+  const inert = inertColumns(header);
+  const decided = new Set([...[...roles.values()].flat(), ...dismissed, ...empty, ...(inert ?? [])]);
+  const standalone = inert === undefined ? undefined : standaloneRows(selection, columns);
   return [...header.cells.keys()].flatMap((offset) => {
     const resolves = (key: string): boolean =>
       key === '' || keys.some((index) => index.offset !== offset && index.rows.has(key));
@@ -70,7 +80,7 @@ function unusedReferences(columns: ToyColumns, selection: RowSelection): readonl
     const suspects = families.filter(([parent, variants]) => {
       const stock = stockOf(parent, columns);
       const isParent = !isSold.has(parent) || !stock || stock === totalOf(variants, columns);
-      return isParent && !references.has(parent) && variants.some((row) => isSold.has(row));
+      return isParent && !references.has(parent) && !standalone?.has(parent) && variants.some((row) => isSold.has(row));
     });
     const [first] = suspects;
     // A numeric column needs stronger evidence, because a number such as an age often equals a row's id by chance.
@@ -111,9 +121,13 @@ function totalsOfSimilarRows(columns: ToyColumns, selection: RowSelection): read
   const { sold } = selection;
   const { header, roles } = columns;
   const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
+  const standalone = standaloneRows(selection, columns);
+  const isShopExport = inertColumns(header) !== undefined;
   const candidates = sold.filter(
     ({ row, kind }) =>
       kind === 'product' &&
+      // In a hand-made list, a parent may have a handle of its own, so a total stock remains suspicious.
+      !(standalone.has(row) && (isShopExport || !stockOf(row, columns))) &&
       cellOf(row, columns, 'name') !== '' &&
       // A row with a value in a variant option column, such as colour, is not a parent product, whatever its stock is.
       knownOptions.every((offset) => !row.cells[offset]) &&
@@ -157,6 +171,20 @@ function totalsOfSimilarRows(columns: ToyColumns, selection: RowSelection): read
     const problem = problems.get(each.row);
     return problem === undefined ? [] : { ...problem, choices: [...skipChoice(each), confirmChoice(columns)] };
   });
+}
+
+/** Returns the rows that are products without variants, according to their type or to a handle that no other row has. */
+function standaloneRows({ all }: RowSelection, columns: ToyColumns): ReadonlySet<Row> {
+  const products = all.filter((each) => !isAttachment(each, columns));
+  const types = columns.header.matching(kindHeader);
+  const [handle = -1] = columns.roles.get('product') ?? [];
+  const byHandle = Map.groupBy(products, (each) => foldedOnce(inheritedCell(each, handle), columns));
+  byHandle.delete('');
+  const typed = products.filter(({ row }) =>
+    types.some((offset) => /^(?:simple|product$)/i.test(row.cells[offset] ?? '')),
+  );
+  const alone = [...byHandle.values()].filter((rows) => rows.length === 1).flat();
+  return new Set([...typed, ...alone].map(({ row }) => row));
 }
 
 /**

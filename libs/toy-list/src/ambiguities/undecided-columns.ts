@@ -7,6 +7,7 @@ import { linesOf } from '../rows/inferred-parents.js';
 import { readPriceCell } from '../cells/price-cell.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import { decidingCells, type RowSelection } from '../rows/rows-for-sale.js';
+import { inertColumns } from '../table/shop-layouts.js';
 import { flagOf, isForSale, statusOf } from '../table/status-words.js';
 import type { Role, ToyColumns } from '../table/toy-columns.js';
 import { samples, type ToyProblem } from '../toys-problem.js';
@@ -29,6 +30,7 @@ const nothing = /^[^\p{L}1-9]*$/u;
 export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSelection): readonly ToyProblem[] {
   const { header, roles, only, skip, dismissed } = columns;
   const used = new Set([...roles.values()].flat());
+  const inert = inertColumns(header);
   const repeats = (offset: number, role: Role): boolean => {
     const [other = -1, ...further] = roles.get(role) ?? [];
     const isSame = (cell: string, text: string): boolean => cell === text || nothing.test(cell);
@@ -42,7 +44,7 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
   return header.words.flatMap((word, offset) => {
     if (only.has(offset) || skip.has(offset) || dismissed.has(offset)) return [];
     const isStatus = roles.get('status')?.includes(offset) === true;
-    if (used.has(offset) && !isStatus) return [];
+    if ((used.has(offset) || inert?.has(offset)) && !isStatus) return [];
     const cells = new Set<string>();
     for (const each of sold) for (const cell of decidingCells(each, offset, columns, parents)) cells.add(cell);
     const column = { offset, word, cells: [...cells] };

@@ -42,6 +42,13 @@ describe('--column option', () => {
     expect(withRow(edited)).toBe(`${toy}; Drum (red) 3 900`);
   });
 
+  it('keeps the names of toys that the catalog has without their Wix choices', () => {
+    const rows =
+      'handle,fieldType,name,price,inventory,sku,productOptionChoices1 / b,PRODUCT,Kite,,,,red / b,VARIANT,,9,5,K1,red';
+
+    expect(read(rows, ['Kite (K1)'], '--column option=sku')).toBe('Kite (K1) 5 900');
+  });
+
   it('is offered only if it renames no toy', () => {
     expect([[], ['Kite']].map((names) => read(skus, names).includes('option=SKU'))).toEqual([true, false]);
   });

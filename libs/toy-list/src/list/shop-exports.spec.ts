@@ -28,6 +28,11 @@ describe('the import of product CSV files exported by shop systems', () => {
         'b,Variant,,,0,,,,5,red\nb,Variant,,,0,,,,7,blue\n',
     ],
     [
+      'Wix in its newer format',
+      'handle,fieldType,name,price,inventory,productOptionChoices1\n' +
+        'a,PRODUCT,Train,24.9,12,\nb,PRODUCT,Kite,,,red;blue\nb,VARIANT,,9.5,5,red\nb,VARIANT,,9.5,7,blue\nb,MEDIA,,,,\n',
+    ],
+    [
       'Squarespace',
       'Product ID [Non Editable],Title,Option Name 1,Option Value 1,Price,Sale Price,On Sale,Stock,Visible\n' +
         '1,Train,,,24.90,0.00,No,12,Yes\n2,Kite,Colour,red,9.50,0.00,No,5,Yes\n,,,blue,9.50,0.00,No,7,\n',
@@ -145,6 +150,33 @@ describe('the import of product CSV files exported by shop systems', () => {
   ])('requires --default-quantity for a product whose stock is not tracked in an export of %s', (_shop, list) => {
     expect(messageOf(list)).toMatch(/^ {2}line 2: quantity .*\n +--default-quantity 10 /);
     expect(toysOf(list, '--default-quantity 7')).toEqual(['Top 7 200', 'Drum 0 500']);
+  });
+
+  it.each([
+    ['-2', '', 7],
+    ["'-2", '0', 7],
+    ['-0.500', '', 7],
+    ['3', '-5', 7],
+    ['3', '-3', 7],
+    ['3', '-1', 2],
+    ['3', '', 3],
+    ['sold out', '', 0],
+  ])(
+    'reads the leftover counts "%s" and "%s" of an untracked product as %d with --default-quantity 7',
+    (mall, pier, stock) => {
+      const list = `Name,Track stock,Price,In stock [Mall],In stock [Pier]\nTop,N,2,${mall},${pier}\nDrum,Y,5,-2,\n`;
+
+      expect(toysOf(list, '--default-quantity 7 --column "quantity=In stock*"')).toEqual([
+        `Top ${stock} 200`,
+        'Drum 0 500',
+      ]);
+    },
+  );
+
+  it('names --default-quantity if it imports the negative count of an untracked product as 0', () => {
+    const { adjusted } = readingOf('Name,Track stock,Price,Stock\nTop,N,2,-2\n');
+
+    expect(adjusted).toMatchObject([{ reason: expect.stringMatching(/imported as 0.*--default-quantity/) }]);
   });
 
   it.each([

@@ -10,7 +10,8 @@ import { withWarnings } from './list-warnings.js';
 import { excludedRowChoices, otherColumnChoices } from '../ambiguities/nothing-to-sell.js';
 import { decodeList } from '../encoding/list-text.js';
 import { type RowSelection, selectRows } from '../rows/rows-for-sale.js';
-import { assignColumns } from '../table/toy-columns.js';
+import { unescapedRows } from '../table/escaped-cells.js';
+import { assignColumns, textColumns } from '../table/toy-columns.js';
 import { ToyFigures } from '../rows/toy-figures.js';
 import { readToyRows, type Toy } from '../rows/toy-rows.js';
 import { findToyTable } from '../table/toy-table.js';
@@ -78,8 +79,8 @@ export function parseToys(
 function readToys(text: string, given: Omit<NamingContext, 'columns'>, storeCurrency: string | undefined): ParsedList {
   const { options } = given;
   const { header, rows, above } = findToyTable(text, rowsMax, options);
-  const columns = assignColumns(header, rows, options);
-  const selection = selectRows(rows, columns);
+  const columns = assignColumns(header, unescapedRows(rows), options);
+  const selection = selectRows(unescapedRows(rows, textColumns(columns)), columns);
   if (selection.sold.length > productsMax)
     throw new ToyListError({
       where: `more than ${productsMax} products`,

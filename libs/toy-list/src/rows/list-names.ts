@@ -1,3 +1,4 @@
+import { toSpreadsheetText } from '@toystore/contracts';
 import { identifierHeader } from '../table/column-words.js';
 import type { ListOptions } from '../table/list-options.js';
 import type { ProductRow } from '../table/product-rows.js';
@@ -30,21 +31,38 @@ export type ListedName = ToyName & ShortenedName;
 const repeatedOptionsMax = 3;
 
 /**
- * Names the toy of each row. The row of a removed toy keeps that toy's spelling, because the import would otherwise
- * add it again as a new toy.
+ * Names the toy of each row. The row of a stored toy, even a removed one, keeps that toy's spelling, because the import
+ * would otherwise add it again as a new toy.
  */
 export function listNames(rows: readonly ProductRow[], context: NamingContext): readonly ListedName[] {
   const { columns, options, existing, removed } = context;
   const parts = rows.map((row) => namePartsOf(row, columns));
   const names = namesOf(parts, context);
-  const isNew = ({ text, contested }: ListedName): boolean => !existing.has(contested ?? text) && !removed.has(text);
-  if (removed.size === 0 || !names.some(isNew)) return names;
-  const former = namesOf(parts, { ...context, existing: new Map([...removed, ...existing]) });
-  return names.map((name, offset) => {
-    const other = former[offset] ?? name;
-    const isContested = !options.bringBack && other.contested !== undefined;
-    return isNew(name) && (removed.has(other.text) || isContested) ? other : name;
-  });
+  const stored = new Map([...removed, ...existing]);
+  const isNew = ({ text, contested }: ListedName): boolean => !stored.has(contested ?? text);
+  if (stored.size === 0 || !names.some(isNew)) return names;
+  const spellings = [...(removed.size > 0 ? [parts] : []), ...earlierSpelling(parts, columns)];
+  const others = spellings.map((each) => namesOf(each, { ...context, existing: stored }));
+  const isStored = (name: ListedName | undefined): boolean =>
+    name !== undefined && (name.contested === undefined ? stored.has(name.text) : !options.bringBack);
+  return names.map((name, offset) => (isNew(name) && others.map((each) => each[offset]).find(isStored)) || name);
+}
+
+/**
+ * A catalog that 0.11.0 filled has names with an escaping apostrophe, such as `Kite ('+3)`, and without the choices of
+ * Wix's newer format. Returns that spelling, if it differs in any row.
+ */
+function earlierSpelling(
+  parts: readonly NameParts[],
+  { header, roles }: ToyColumns,
+): readonly (readonly NameParts[])[] {
+  const unread = header.matching(/^product option choices/).filter((offset) => roles.get('choice')?.includes(offset));
+  const differs = ({ column, value }: VariantOption): boolean =>
+    unread.includes(column) || toSpreadsheetText(value) !== value;
+  if (!parts.some(({ options }) => options.some(differs))) return [];
+  const earlier = (option: VariantOption): readonly VariantOption[] =>
+    unread.includes(option.column) ? [] : [{ ...option, value: toSpreadsheetText(option.value) }];
+  return [parts.map(({ title, options }) => ({ title, options: options.flatMap(earlier) }))];
 }
 
 /**

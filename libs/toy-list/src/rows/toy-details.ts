@@ -1,5 +1,6 @@
-import { fromSpreadsheetText, ProductDetails } from '@toystore/contracts';
+import { ProductDetails } from '@toystore/contracts';
 import { folded } from '../cells/folded.js';
+import { unescapedValue } from '../table/escaped-cells.js';
 import { fieldRole } from '../table/list-options.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import { flagOf } from '../table/status-words.js';
@@ -13,11 +14,12 @@ import type { ToyFigures } from './toy-figures.js';
 export function readDetails(row: ProductRow, { fields, roles }: ToyColumns, figures: ToyFigures): ProductDetails {
   const details: Record<string, unknown> = {};
   for (const field of fields) {
-    const cell = fromSpreadsheetText(inheritedCell(row, roles.get(fieldRole(field))?.[0] ?? -1));
+    const cell = inheritedCell(row, roles.get(fieldRole(field))?.[0] ?? -1);
     if (cell === '') continue;
     const type: unknown = Reflect.getMetadata('design:type', ProductDetails.prototype, field);
+    const value = unescapedValue(cell);
     details[field] =
-      (type === Number ? figures.numberIn(cell) : type === Boolean ? flagOf(folded(cell)) : cell) ?? cell;
+      (type === Number ? figures.numberIn(value) : type === Boolean ? flagOf(folded(value)) : cell) ?? cell;
   }
   return details;
 }

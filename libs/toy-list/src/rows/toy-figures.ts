@@ -69,26 +69,38 @@ export class ToyFigures {
     if (flagOf(folded(cellOf(row, this.columns, 'in-stock'))) === false)
       return { value: 0, ...(!cells.every(isZero) && { note: 'it is marked as out of stock, so its stock is 0' }) };
     const counted = cells.filter((cell) => !soldOut.test(folded(cell)));
-    const isUntracked = this.isUntracked(each) && cells.every(isZero);
-    if (cells.length === 0 || isUntracked || (counted.length > 0 && counted.every((cell) => !/\p{N}/u.test(cell)))) {
-      const value = this.options.defaultQuantity;
-      if (value !== undefined) return { value, note: `it has no stock count, so its stock is ${value}` };
-      const wanted = isUntracked ? 'a real count, but the stock of this product is not tracked' : wantedQuantity;
+    const isUntracked = this.isUntracked(each);
+    const isZeroUntracked = isUntracked && cells.every(isZero);
+    const value = this.options.defaultQuantity;
+    const byDefault =
+      value === undefined ? undefined : { value, note: `it has no stock count, so its stock is ${value}` };
+    if (
+      cells.length === 0 ||
+      isZeroUntracked ||
+      (counted.length > 0 && counted.every((cell) => !/\p{N}/u.test(cell)))
+    ) {
+      if (byDefault !== undefined) return byDefault;
+      const wanted = isZeroUntracked ? 'a real count, but the stock of this product is not tracked' : wantedQuantity;
       return wrong(each, 'quantity', cells[0] ?? '', wanted, this.mayHaveOtherStock ? [] : [defaultQuantity]);
     }
+    // A shop sells an untracked product whatever its leftover count is, which need not even be a whole number.
+    const forLeftover = isUntracked && counted.length > 0 ? byDefault : undefined;
+    if (forLeftover !== undefined && counted.every((cell) => isZero(cell) || /^[-−]\d/.test(cell))) return forLeftover;
     let sum = 0;
     for (const cell of counted) {
       // Shop systems export a negative stock for oversold products. In this store's own CSV format, it is a typing
       // error.
-      const isNegative = !this.columns.isPlain && /^'?-/.test(cell);
-      const digits = isNegative ? cell.replace(/^'?-/, '') : cell;
+      const isNegative = !this.columns.isPlain && cell.startsWith('-');
+      const digits = isNegative ? cell.slice(1) : cell;
       const number = this.decimalOf(digits);
       if (number === undefined || number.fraction !== '')
         return this.unreadable(each, 'quantity', { cell, digits, wanted: wantedQuantity });
       sum += Number(number.whole) * (isNegative ? -1 : 1);
     }
     if (!(Math.abs(sum) <= quantityMax)) return wrong(each, 'quantity', cells.join(' + '), wantedQuantity);
-    return sum < 0 ? { value: 0, note: `its stock of ${sum} is imported as 0` } : { value: sum };
+    if (sum > 0) return { value: sum };
+    const advice = isUntracked ? '; it is not tracked, so --default-quantity would set it' : '';
+    return forLeftover ?? { value: 0, ...(sum < 0 && { note: `its stock of ${sum} is imported as 0${advice}` }) };
   }
 
   priceOf(each: ProductRow): Figure {

@@ -5,6 +5,7 @@ import { discountHeader, formerPriceHeader, identifierHeader, salePriceHeader, s
 import type { ListHeader } from './list-header.js';
 import type { ListOptions } from './list-options.js';
 import type { Row } from './product-rows.js';
+import { inertColumns } from './shop-layouts.js';
 import { flagOf } from './status-words.js';
 import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns.js';
 
@@ -69,8 +70,9 @@ export function mayHaveStock(
   options: ListOptions,
   used: readonly number[] = [],
 ): boolean {
+  const inert = inertColumns(header);
   return fittingColumns(header, rows, 'quantity', options)
-    .filter(({ offset }) => !used.includes(offset))
+    .filter(({ offset }) => !used.includes(offset) && !inert?.has(offset))
     .some(
       ({ word }) =>
         suggestsRole(word, 'quantity') ||

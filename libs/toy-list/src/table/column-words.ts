@@ -33,7 +33,9 @@ export const headersOf = {
   product: [/^(?:url )?handle(?: ?id)?$/, /^token$/, /^product id \[non editable\]$/],
   currency: [/^(?:currency(?: code)?|wahrung|devise|moneda|valuta|waluta|通貨)$/],
   tracking: [/^(?:track stock|inventory tracking|track inventory|(?:variant )?inventory tracker)$/],
-  'in-stock': [/^(?:in stock\??|is in stock|vorratig\?|en stock ?\?|¿en inventario\?|op voorraad\?|w magazynie\?)$/],
+  'in-stock': [
+    /^(?:in stock\??|is in stock|vorratig\?|en stock ?\?|¿(?:en inventario|existencias)\?|op voorraad\?|w magazynie\?)$/,
+  ],
   'on-sale': [/^on sale$/],
   'discount-mode': [/^discount mode$/],
   'store-view': [/^store view code$/],
@@ -53,7 +55,7 @@ export const variantNameHeader = /^variation name$/;
  * Headers of columns that hold the option value on a variant's row, and the list of all values on its product's row.
  */
 export const choiceHeader =
-  /^(?:product option description ?\d|(?=.*(?:attribut|atribut|eigenschap|atrybut|属性))(?=.*(?:val|wert|waarde|wartos|値)).*)$/;
+  /^(?:product option (?:description|choices) ?\d|(?=.*(?:attribut|atribut|eigenschap|atrybut|属性))(?=.*(?:val|wert|waarde|wartos|値)).*)$/;
 /** A WooCommerce variation refers to its product by the value in one of these columns. */
 export const keyHeader = /^(?:id|identyfikator|sku|ugs|artikelnummer)$/;
 /** Headers of columns that identify a row or a product. */

@@ -1,5 +1,6 @@
 import { normalized } from '../cells/normalized.js';
 import { identifierHeader } from './column-words.js';
+import { unescapedValue } from './escaped-cells.js';
 import type { ListHeader } from './list-header.js';
 import type { Row } from './product-rows.js';
 
@@ -14,7 +15,7 @@ export interface KeyIndex {
 
 /** Returns a cell in the form in which references are compared. `id:3` and `3.0` both mean 3, and 0 means none. */
 export function keyIn(row: Row, offset: number): string {
-  const key = normalized(row.cells[offset] ?? '', 'NFC').toLowerCase();
+  const key = normalized(unescapedValue(row.cells[offset] ?? ''), 'NFC').toLowerCase();
   return key.replace(/^id:|(?<=\d)[.,]0{1,4}$/g, '').replace(/^(?:0|-|null)$/, '');
 }
 

@@ -9,6 +9,7 @@ import {
   variantNameHeader,
 } from './column-words.js';
 import { folded } from '../cells/folded.js';
+import { unescapedValue } from './escaped-cells.js';
 import type { ListHeader } from './list-header.js';
 import { type AssignableRole, fieldRole, type ListOptions, roleName } from './list-options.js';
 import { keyIndexes, referencesIn } from './parent-references.js';
@@ -183,8 +184,10 @@ function filterOf(header: ListHeader, name: 'only' | 'skip', conditions: readonl
     const separators = [...condition.matchAll(/=/g)].map(({ index }) => index);
     const at = separators.find((index) => header.find(condition.slice(0, index)).length > 0) ?? separators[0];
     if (at === undefined) throw new ToyListError({ where, wanted: 'COLUMN=VALUE' });
+    // A value that is copied from the file may have an apostrophe that its cell no longer has.
+    const value = folded(condition.slice(at + 1));
     for (const offset of resolve(header, condition.slice(0, at), where))
-      filter.set(offset, [...(filter.get(offset) ?? []), folded(condition.slice(at + 1))]);
+      filter.set(offset, [...(filter.get(offset) ?? []), ...new Set([value, unescapedValue(value)])]);
   }
   return filter;
 }
@@ -194,6 +197,12 @@ function resolve(header: ListHeader, column: string, where: string): readonly nu
   if (offsets.length > 0) return offsets;
   const names = header.cells.slice(0, 100).map((_, offset) => header.quoted(offset));
   throw new ToyListError({ where, wanted: `the name of one of the columns ${names.join(', ')}` });
+}
+
+/** The columns whose text becomes part of a toy's name, or one of its optional fields. */
+export function textColumns({ roles, fields }: ToyColumns): ReadonlySet<number> {
+  const textRoles: readonly Role[] = ['name', 'option', 'variant-name', 'choice', ...fields.map(fieldRole)];
+  return new Set(textRoles.flatMap((role) => roles.get(role) ?? []));
 }
 
 /** Returns a row's cell in the first column with this role, such as price, or an empty string if there is none. */

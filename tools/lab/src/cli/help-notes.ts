@@ -165,8 +165,8 @@ Exports of shop systems:
   options. That support is based on short sample lists rather than exports from live shops.
   - Drafts and hidden, archived or disabled products are skipped, and so are bundles without stock
     of their own. An unknown status stops the import.
-  - A product that is in stock without a count needs --default-quantity. One that is marked as out
-    of stock gets 0.
+  - A product that is in stock without a count needs --default-quantity. That option also replaces
+    an untracked product's count of 0 or less. One that is marked as out of stock gets 0.
   - The start and end dates of a sale are not evaluated.
 
 Over HTTP, the options are query parameters of the catalog's POST /toys/imports, such as

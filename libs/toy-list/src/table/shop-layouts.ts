@@ -1,0 +1,85 @@
+import type { ListHeader } from './list-header.js';
+import { suggests } from './column-words.js';
+
+/** The export format of a shop system. Its patterns match a header in folded form, without spaces. */
+interface ShopLayout {
+  /** A list has this layout if each of these patterns matches one of its headers. */
+  readonly marks: readonly RegExp[];
+  /** The standard columns that never decide whether a product is sold, at which price or in which quantity. */
+  readonly inert: RegExp;
+  /** The columns of fields that a shop or a plugin has added. */
+  readonly custom?: RegExp;
+}
+
+/** Builds a pattern that matches a whole header against the alternatives, which white space separates. */
+function oneOf(alternatives: string): RegExp {
+  return new RegExp(`^(?:${alternatives.trim().split(/\s+/).join('|')})$`, 'u');
+}
+
+const wooCommerce: ShopLayout = {
+  marks: [
+    oneOf(`regularprice regularerpreis tarifregulier precionormal reguliereprijs cenaregularna 標準価格`),
+    oneOf(
+      `type typ tipo rodzaj タイプ published veroffentlicht publie publicado gepubliceerd opublikowan[oy] 公開済み`,
+    ),
+  ],
+  inert: oneOf(`id sku gtin.* isfeatured.? (?:short)?description datesaleprice.+ tax(?:status|class) lowstockamount
+    backordersallowed.? soldindividually.? (?:weight|length|width|height)(?:\\(.+\\))? allowcustomerreviews.?
+    purchasenote categories tags brands shippingclass images download.+ groupedproducts upsells cross-sells
+    externalurl buttontext position costofgoods .*(?:attribut|atribut|eigenschap|atrybut|属性).*
+    kundenrezensionen.+ kategorien schlagworter marken hinweiszumkauf gruppierteprodukte zusatzverkaufe cross-sells.+
+    etiquettes marques noted.*(?:achat|commande) groupesdeproduits produitssuggeres ventescroisees
+    cantidaddebajoinventario categorias etiquetas marcas notadecompra productosagrupados ventas(?:dirigidas|cruzadas)`),
+  custom: /^meta:/,
+};
+
+const shopify: ShopLayout = {
+  marks: [oneOf('(?:url)?handle'), oneOf('title'), oneOf('variant(?:price|inventory.+) option1name inventorytracker')],
+  inert:
+    oneOf(`body\\(html\\) description vendor (?:standardi[sz]ed|custom)?(?:product)?(?:category|type) tags collection
+    option\\d(?:name|linkedto) (?:variant)?(?:sku|barcodes?|grams|taxable|taxcode|fulfillmentservice|requiresshipping)
+    (?:variant)?weight.* variantinventorypolicy continuesellingwhenoutofstock (?:variant)?compare-?atprice.*
+    costperitem chargetax unitprice(?:total|base).+ (?:product|variant)?image.* giftcard seo.+ googleshopping/.+
+    packedproduct.+ .*\\.metafields\\.(?:shopify|mm-google|reviews).*`),
+  custom: /\.metafields\./,
+};
+
+const wix: ShopLayout = {
+  marks: [oneOf('handle(?:id)?'), oneOf('fieldtype')],
+  inert:
+    oneOf(`(?:plain)?description productimageurl media(?:alttext)? collection (?:primary)?categoryslugs? ribbon brand
+    sku barcode weight cost strikethroughprice (?:baseunit|totalunits)(?:measurement)? preorder.+ package.+
+    productoption.+ additionalinfo.+ customtext.+ modifier.+`),
+};
+
+const loyverse: ShopLayout = {
+  marks: [oneOf('handle'), oneOf('trackstock soldbyweight (?:price|instock|availableforsale)\\[.+\\]')],
+  inert: oneOf(`sku category description soldbyweight option\\dname (?:purchase)?cost barcode supplier useproduction
+    (?:sku|quantity)ofincludeditem (?:low|optimal)stock.* (?:modifier|tax)[-–:"].+`),
+};
+
+const square: ShopLayout = {
+  marks: [oneOf('token'), oneOf('itemname')],
+  inert: oneOf(`sku gtin description (?:reporting)?categor(?:y|ies) seo.+ permalink optionname\\d itemtype weight.*
+    (?:shipping|delivery|pickup|self-serveordering)enabled skipdetailscreen.* containsalcohol stockalert.+
+    default(?:unitcost|vendor.+) modifierset.+ tax[-–].+`),
+};
+
+const layouts: readonly ShopLayout[] = [wooCommerce, shopify, wix, loyverse, square];
+
+/**
+ * Returns the columns that cannot decide what is sold, whatever their values look like. Returns undefined if the header
+ * is not that of a known shop system. A custom field is among them unless its header suggests that it decides.
+ */
+export function inertColumns({ words }: ListHeader): ReadonlySet<number> | undefined {
+  const headers = words.map((word) => word.replaceAll(' ', ''));
+  const layout = layouts.find(({ marks }) => marks.every((mark) => headers.some((header) => mark.test(header))));
+  if (layout === undefined) return undefined;
+  const mayDecide = (word: string): boolean =>
+    [suggests.hidden, suggests.status, suggests.price, suggests.quantity].some((hint) => hint.test(word));
+  return new Set(
+    headers.flatMap((header, offset) =>
+      layout.inert.test(header) || (layout.custom?.test(header) && !mayDecide(words[offset] ?? '')) ? [offset] : [],
+    ),
+  );
+}
