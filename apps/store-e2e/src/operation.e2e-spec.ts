@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -149,6 +149,20 @@ describe('a running toy store', () => {
 
     expect(await sut.shop.product('fox')).toMatchObject({ kind: 'absent' });
     expect(await read('Fox')).not.toContain('did you mean');
+  }, 240_000);
+
+  it('sells a removed toy again only after `lab toys import --bring-back`', async () => {
+    const toys = (...args: string[]): Promise<Ended> => run([labMain, 'toys', ...args, '--data-dir', sut.dataDir]);
+    const list = join(sut.dataDir, 'usual.csv');
+    await writeFile(list, 'name,quantity,price\nyo-yo,4,3.50\n');
+    await toys('import', list);
+    expect(await toys('remove', 'yo-yo')).toMatchObject({ code: 0 });
+
+    expect(JSON.stringify(await toys('import', list))).toMatch(/removed: .*yo-yo.*--bring-back/);
+    expect(await sut.shop.product('yo-yo')).toMatchObject({ kind: 'absent' });
+
+    expect(await toys('import', list, '--bring-back')).toMatchObject({ code: 0 });
+    expect(await sut.shop.product('yo-yo')).toMatchObject({ product: { quantity: 4 } });
   }, 240_000);
 
   it('restarts from a copy of its data folder at another path, with every order and the next order number', async () => {

@@ -257,7 +257,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     rule: 'A price change waits until every earlier sale with a limit is proposed.',
     source: limitSource,
     breaks: 'Within Limit',
-    likelySeed: 29,
+    likelySeed: 3,
     where: 'limits',
     edits: [[`${catalog}/prices/price-gate.js`, 'this.queue.then(step)', 'step()']],
   },
