@@ -105,6 +105,12 @@ describe('the import of product CSV files exported by shop systems', () => {
     expect(messageOf(list)).toContain('line 4: ",7," looks like the total');
   });
 
+  it('reports a row that is labelled as the total in another column, even if it includes skipped drafts', () => {
+    const list = 'ID,Type,Name,Published,Stock,Price\n1,simple,Top,1,3,2\n2,simple,Owl,-1,1,1\n3,variable,Kite,1,,\n';
+
+    expect(messageOf(`${list}Total,,,,4,3`)).toContain('line 5: ",4,3" looks like the total');
+  });
+
   it('reports a variant whose parent product is not in the file', () => {
     const { adjusted } = readingOf('ID,Type,Name,Stock,Price,Parent\n9,variation,Drum - big,2,5,id:7\n');
 

@@ -10,14 +10,14 @@ export interface Figures {
 /**
  * Whether a row is the total of the rows above it, and therefore must not be sold as a toy. That is the case if its
  * name is a word for "total", or if both its quantity and its price are the sums of their columns. If the row has no
- * name or no price, one such sum is enough.
+ * name or no price, one such sum is enough. `label` is the row's first filled cell, which stands in for an empty name.
  */
 export function isTotalRow(
-  { name, price }: { readonly name: string; readonly price: string },
+  { name, price, label }: Readonly<Record<'name' | 'price' | 'label', string>>,
   figures: Figures,
   above: readonly Figures[],
 ): boolean {
-  if (totalWord.test(name)) return true;
+  if (totalWord.test(name || label)) return true;
   if (above.length < 2) return false;
   const isSum = (column: keyof Figures): boolean =>
     figures[column] !== undefined && figures[column] === above.reduce((sum, toy) => sum + (toy[column] ?? 0), 0);
