@@ -46,6 +46,8 @@ export function statusOf(value: string): boolean | undefined {
 export function isForSale(value: string, word: string): boolean | undefined {
   // 2 means "disabled" in Magento and "pending review" in WooCommerce.
   if (plain(value) === '2' && (word === 'product online' || word === 'published')) return false;
+  // PrestaShop shows such a product both in the catalog and in search results.
+  if (value === 'both' && word === 'visibility') return true;
   const flag = flagOf(value);
   if (!suggests.hidden.test(word)) return flag ?? statusOf(value);
   if (value === '') return true;
