@@ -39,11 +39,13 @@ describe('a row without a count whose name starts the names of other rows', () =
   });
 
   it('is a toy of a shop system, even if its stock happens to be their total', () => {
-    expect(toysOf(list('Type,Name,Stock,Regular price', 'simple simple simple', '10'))).toContain('Train 10 200');
+    expect(toysOf(list('Type,Published,Name,Stock,Regular price', 'simple,1 simple,1 simple,1', '10'))).toContain(
+      'Train 10 200',
+    );
   });
 
   it('is a toy of a shop system, even if a column that the shop has added refers to it', () => {
-    const rows = 'Type,SKU,Name,Stock,Regular price,Fits\nsimple,T1,Train,,2,\nsimple,B,Bridge,6,4,T1';
+    const rows = 'Type,SKU,Name,Published,Stock,Regular price,Fits\nsimple,T1,Train,1,,2,\nsimple,B,Bridge,1,6,4,T1';
 
     expect(toysOf(rows, '--default-quantity 7')).toEqual(['Train 7 200', 'Bridge 6 400']);
   });
@@ -51,6 +53,9 @@ describe('a row without a count whose name starts the names of other rows', () =
   it.each([
     ['has only a SKU', list('SKU,Name,Stock,Price', 'a b c')],
     ['has a category as its type', list('Type,Name,Stock,Price', 'wood wood wood')],
+    ['has a category that starts like a type', list('Type,Name,Stock,Price', 'simple-toys simple-toys simple-toys')],
+    ['is a product above rows of an unknown type', list('Item Type,Name,Stock,Price', 'Product SKU SKU')],
+    ['lacks their colour in a hand-made list', list('Handle,Colour,Name,Stock,Price', 'a, b,red c,blue')],
     ['has their total stock in a hand-made list', list('Handle,Name,Stock,Price', 'a b c', '10')],
   ])('remains a suspected parent if it %s', (_, rows) => {
     expect(messageOf(rows, '--default-quantity 7')).toContain('line 2: "Train" looks like the parent');

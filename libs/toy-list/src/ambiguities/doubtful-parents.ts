@@ -123,11 +123,14 @@ function totalsOfSimilarRows(columns: ToyColumns, selection: RowSelection): read
   const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
   const standalone = standaloneRows(selection, columns);
   const isShopExport = inertColumns(header) !== undefined;
+  const optionLike = header.matching(optionLikeHeader).filter((offset) => !columns.empty.has(offset));
+  // In a hand-made list, a parent may have a handle of its own, so a total stock or a missing colour remains suspicious.
+  const isSettled = (row: Row): boolean =>
+    standalone.has(row) && (isShopExport || (!stockOf(row, columns) && optionLike.every((at) => row.cells[at])));
   const candidates = sold.filter(
     ({ row, kind }) =>
       kind === 'product' &&
-      // In a hand-made list, a parent may have a handle of its own, so a total stock remains suspicious.
-      !(standalone.has(row) && (isShopExport || !stockOf(row, columns))) &&
+      !isSettled(row) &&
       cellOf(row, columns, 'name') !== '' &&
       // A row with a value in a variant option column, such as colour, is not a parent product, whatever its stock is.
       knownOptions.every((offset) => !row.cells[offset]) &&
@@ -180,9 +183,13 @@ function standaloneRows({ all }: RowSelection, columns: ToyColumns): ReadonlySet
   const [handle = -1] = columns.roles.get('product') ?? [];
   const byHandle = Map.groupBy(products, (each) => foldedOnce(inheritedCell(each, handle), columns));
   byHandle.delete('');
-  const typed = products.filter(({ row }) =>
-    types.some((offset) => /^(?:simple|product$)/i.test(row.cells[offset] ?? '')),
-  );
+  const unrelated = products.filter(({ kind }) => kind === 'product');
+  const typed = types.flatMap((offset) => {
+    const ofType = (type: RegExp): readonly ProductRow[] =>
+      unrelated.filter(({ row }) => type.test(row.cells[offset] ?? ''));
+    // Next to rows of an unknown type, such as BigCommerce's "SKU", a "Product" may be their parent.
+    return ofType(/^product$/i).length === unrelated.length ? unrelated : ofType(/^simple(?:,|$)/i);
+  });
   const alone = [...byHandle.values()].filter((rows) => rows.length === 1).flat();
   return new Set([...typed, ...alone].map(({ row }) => row));
 }

@@ -7,7 +7,7 @@ import { linesOf } from '../rows/inferred-parents.js';
 import { readPriceCell } from '../cells/price-cell.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import { decidingCells, type RowSelection } from '../rows/rows-for-sale.js';
-import { inertColumns } from '../table/shop-layouts.js';
+import { inertColumns, isCustomDetail } from '../table/shop-layouts.js';
 import { flagOf, isForSale, statusOf } from '../table/status-words.js';
 import type { Role, ToyColumns } from '../table/toy-columns.js';
 import { samples, type ToyProblem } from '../toys-problem.js';
@@ -59,6 +59,8 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
       return [{ where, wanted: decisions.status, choices: statusAlternatives(column, columns) }];
     }
     const likeness = likenessOf(column, columns, priceSign);
+    // Custom fields are full of whole numbers, such as scores. A flag or an amount in one may still decide.
+    if (likeness === 'quantity' && inert !== undefined && isCustomDetail(word)) return [];
     // An extra column with the same values as the price column can be ignored. One that equals the stock column cannot,
     // because it may be the stock of a second warehouse.
     if (likeness === undefined || (likeness === 'price' && !changesPrice(word) && repeats(offset, 'price'))) return [];

@@ -5,7 +5,7 @@ import { discountHeader, formerPriceHeader, identifierHeader, salePriceHeader, s
 import type { ListHeader } from './list-header.js';
 import type { ListOptions } from './list-options.js';
 import type { Row } from './product-rows.js';
-import { inertColumns } from './shop-layouts.js';
+import { inertColumns, isCustomDetail } from './shop-layouts.js';
 import { flagOf } from './status-words.js';
 import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns.js';
 
@@ -72,7 +72,7 @@ export function mayHaveStock(
 ): boolean {
   const inert = inertColumns(header);
   return fittingColumns(header, rows, 'quantity', options)
-    .filter(({ offset }) => !used.includes(offset) && !inert?.has(offset))
+    .filter(({ offset, word }) => !used.includes(offset) && !(inert && (inert.has(offset) || isCustomDetail(word))))
     .some(
       ({ word }) =>
         suggestsRole(word, 'quantity') ||

@@ -52,3 +52,14 @@ describe('the apostrophe with which an exporter escapes a cell', () => {
     });
   });
 });
+
+it('distinguishes a name with its own apostrophe from one without in --only and --skip', () => {
+  const list = "Name,Stock,Price\n'57 Car,3,2\n57 Car,4,2";
+
+  expect(toysOf(list, `--only "Name='57 Car"`)).toEqual(["'57 Car 3 200"]);
+  expect(toysOf(list, `--skip "Name='57 Car"`)).toEqual(['57 Car 4 200']);
+});
+
+it('does not read a lone apostrophe, which may be a ditto mark, as an empty cell', () => {
+  expect(() => toysOf("Name,Archived,Stock,Price\nTop,no,3,2\nOwl,yes,1,1\nCar,',1,1")).toThrow('unknown meaning');
+});

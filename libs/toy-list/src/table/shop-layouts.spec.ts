@@ -30,6 +30,7 @@ describe('a column in the export of a shop system', () => {
     ['WooCommerce', 'Purchase note', 'Private|'],
     ['WooCommerce', 'Meta: _seo_score', '60|90'],
     ['WooCommerce', 'Meta: _reading_time', '4|9'],
+    ['WooCommerce', 'Meta: _yoast_wpseo_is_cornerstone', '1|'],
     ['WooCommerce', 'Kundenrezensionen erlauben?', '1|0'],
     ['WooCommerce', 'Cantidad de bajo inventario', '2|'],
     ['WooCommerce', '¿Existencias?', '1|0'],
@@ -76,7 +77,12 @@ describe('a column in the export of a shop system', () => {
   it.each<[Shop, string, string]>([
     ['WooCommerce', 'Sale price', '1.50|'],
     ['WooCommerce', 'Meta: _discontinued', 'no|yes'],
+    ['WooCommerce', 'Meta: _not_purchasable', 'no|yes'],
+    ['WooCommerce', 'Meta: lifecycle', 'current|discontinued'],
+    ['WooCommerce', 'Meta: _sign_up_fee', '|2.50'],
+    ['WooCommerce', 'Meta: _stock_at_pier', '14|3'],
     ['WooCommerce', 'Depot', '14|3'],
+    ['Shopify', 'Pre-order (product.metafields.custom.pre_order)', '|TRUE'],
     ['Shopify', 'Price / Canada', '3|6'],
     ['Shopify', 'Included / Canada', 'true|false'],
     ['Shopify', 'Hidden (product.metafields.custom.hidden)', '|true'],
@@ -102,6 +108,12 @@ describe('a column in the export of a shop system', () => {
     ['hand-made', 'Forecasted Quantity', '2|14'],
   ])('stops the import if it may decide what is sold: %s, %s', (shop, header, values) => {
     expect(messageOf(listWith(shop, header, values))).toContain(`the column "${header}"`);
+  });
+
+  it('is checked in a hand-made list that has a type and a regular price, as WooCommerce does', () => {
+    const list = 'Name,Type,Stock,Regular price,Description\nTop,wood,3,2,\nDrum,tin,4,5,do not sell';
+
+    expect(messageOf(list)).toContain('the column "Description"');
   });
 
   it('does not withhold the offer of --default-quantity if it cannot be the stock', () => {

@@ -7,8 +7,6 @@ interface ShopLayout {
   readonly marks: readonly RegExp[];
   /** The standard columns that never decide whether a product is sold, at which price or in which quantity. */
   readonly inert: RegExp;
-  /** The columns of fields that a shop or a plugin has added. */
-  readonly custom?: RegExp;
 }
 
 /** Builds a pattern that matches a whole header against the alternatives, which white space separates. */
@@ -23,9 +21,8 @@ const common = oneOf(`sku gtin.* mpn barcode (?:short)?description categor(?:y|i
 const wooCommerce: ShopLayout = {
   marks: [
     oneOf(`regularprice regularerpreis tarifregulier precionormal reguliereprijs cenaregularna 標準価格`),
-    oneOf(
-      `type typ tipo rodzaj タイプ published veroffentlicht publie publicado gepubliceerd opublikowan[oy] 公開済み`,
-    ),
+    oneOf(`published veroffentlicht publie publicado gepubliceerd opublikowan[oy] 公開済み
+      (?:instock|isfeatured)\\? visibilityincatalog taxstatus upsells cross-sells meta:.+`),
   ],
   inert: oneOf(`id isfeatured.? datesaleprice.+ tax(?:status|class) lowstockamount
     backordersallowed.? soldindividually.? allowcustomerreviews.?
@@ -33,8 +30,8 @@ const wooCommerce: ShopLayout = {
     externalurl buttontext position costofgoods .*(?:attribut|atribut|eigenschap|atrybut|属性).*
     kundenrezensionen.+ kategorien schlagworter marken hinweiszumkauf gruppierteprodukte zusatzverkaufe cross-sells.+
     etiquettes marques noted.*(?:achat|commande) groupesdeproduits produitssuggeres ventescroisees
-    cantidaddebajoinventario categorias etiquetas marcas notadecompra productosagrupados ventas(?:dirigidas|cruzadas)`),
-  custom: /^meta:/,
+    cantidaddebajoinventario categorias etiquetas marcas notadecompra productosagrupados ventas(?:dirigidas|cruzadas)
+    meta:(?:yoast|rankmath|aioseo|elementor).+`),
 };
 
 const shopify: ShopLayout = {
@@ -44,7 +41,6 @@ const shopify: ShopLayout = {
     (?:variant)?weight.* variantinventorypolicy continuesellingwhenoutofstock (?:variant)?compare-?atprice.*
     costperitem chargetax unitprice(?:total|base).+ (?:product|variant)?image.* giftcard googleshopping/.+
     packedproduct.+ .*\\.metafields\\.(?:shopify|mm-google|reviews).*`),
-  custom: /\.metafields\./,
 };
 
 const wix: ShopLayout = {
@@ -120,22 +116,17 @@ const layouts = [
 ];
 
 /**
- * Returns the columns that cannot decide what is sold, whatever their values look like. Returns undefined if the header
- * is not that of a known shop system. A custom field is among them unless its header suggests that it decides.
+ * Returns the standard columns that cannot decide what is sold, whatever their values look like. Returns undefined if
+ * the header is not that of a known shop system.
  */
 export function inertColumns({ words }: ListHeader): ReadonlySet<number> | undefined {
   const headers = words.map((word) => word.replaceAll(' ', ''));
   const layout = layouts.find(({ marks }) => marks.every((mark) => headers.some((header) => mark.test(header))));
   if (layout === undefined) return undefined;
-  const mayDecide = (word: string): boolean =>
-    [suggests.hidden, suggests.status, suggests.price, suggests.quantity].some((hint) => hint.test(word));
-  return new Set(
-    headers.flatMap((header, offset) =>
-      common.test(header) ||
-      layout.inert.test(header) ||
-      (layout.custom?.test(header) && !mayDecide(words[offset] ?? ''))
-        ? [offset]
-        : [],
-    ),
-  );
+  return new Set(headers.keys().filter((at) => [common, layout.inert].some((inert) => inert.test(headers[at] ?? ''))));
+}
+
+/** Whether a shop or a plugin has added the field, and its header suggests neither a price nor a stock count. */
+export function isCustomDetail(word: string): boolean {
+  return /^meta ?:|\.metafields\./.test(word) && !suggests.price.test(word) && !suggests.quantity.test(word);
 }

@@ -9,7 +9,7 @@ import {
   variantNameHeader,
 } from './column-words.js';
 import { folded } from '../cells/folded.js';
-import { unescapedValue } from './escaped-cells.js';
+import { unescapedCell } from './escaped-cells.js';
 import type { ListHeader } from './list-header.js';
 import { type AssignableRole, fieldRole, type ListOptions, roleName } from './list-options.js';
 import { keyIndexes, referencesIn } from './parent-references.js';
@@ -150,7 +150,9 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
 
   const hasOwnHeaders = requiredRoles.every((role) => header.words[roles.get(role)?.[0] ?? -1] === role);
   const isPlain = hasOwnHeaders && roles.size === requiredRoles.length + fields.length;
-  return { header, roles, fields, assigned, only, skip, dismissed: new Set([...ignored, ...replaced]), empty, isPlain };
+  const texts = textColumns({ roles, fields });
+  const filters = { only: unescapedFilter(only, texts), skip: unescapedFilter(skip, texts) };
+  return { header, roles, fields, assigned, ...filters, dismissed: new Set([...ignored, ...replaced]), empty, isPlain };
 }
 
 /** Whether a header such as `Minimum age` names a field such as `minimumAge`. */
@@ -184,12 +186,22 @@ function filterOf(header: ListHeader, name: 'only' | 'skip', conditions: readonl
     const separators = [...condition.matchAll(/=/g)].map(({ index }) => index);
     const at = separators.find((index) => header.find(condition.slice(0, index)).length > 0) ?? separators[0];
     if (at === undefined) throw new ToyListError({ where, wanted: 'COLUMN=VALUE' });
-    // A value that is copied from the file may have an apostrophe that its cell no longer has.
-    const value = folded(condition.slice(at + 1));
     for (const offset of resolve(header, condition.slice(0, at), where))
-      filter.set(offset, [...(filter.get(offset) ?? []), ...new Set([value, unescapedValue(value)])]);
+      filter.set(offset, [...(filter.get(offset) ?? []), folded(condition.slice(at + 1))]);
   }
   return filter;
+}
+
+/** A value that is copied from the file may have an apostrophe that its cell no longer has. */
+function unescapedFilter(filter: RowFilter, texts: ReadonlySet<number>): RowFilter {
+  return new Map(
+    filter
+      .entries()
+      .map(([offset, values]) => [
+        offset,
+        [...new Set(values.flatMap((value) => [value, unescapedCell(value, offset, texts)]))],
+      ]),
+  );
 }
 
 function resolve(header: ListHeader, column: string, where: string): readonly number[] {
@@ -200,7 +212,7 @@ function resolve(header: ListHeader, column: string, where: string): readonly nu
 }
 
 /** The columns whose text becomes part of a toy's name, or one of its optional fields. */
-export function textColumns({ roles, fields }: ToyColumns): ReadonlySet<number> {
+export function textColumns({ roles, fields }: Pick<ToyColumns, 'roles' | 'fields'>): ReadonlySet<number> {
   const textRoles: readonly Role[] = ['name', 'option', 'variant-name', 'choice', ...fields.map(fieldRole)];
   return new Set(textRoles.flatMap((role) => roles.get(role) ?? []));
 }
