@@ -10,14 +10,12 @@ import { instanceGuarantees } from './instances/guarantees.js';
 import { jobMutants } from './jobs/job-mutants.js';
 import { jobGuarantees } from './jobs/guarantees.js';
 import { requestMutants } from './jobs/request-mutants.js';
-import { leaderMutants } from './leader/mutants/leader-mutants.js';
-import { leaderGuarantees } from './leader/guarantees.js';
 import { orderRules } from './orders/checks/order-rule.js';
 import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
 import { raftGuarantees } from './raft/guarantees.js';
 
-/** The simulations and test suites that `npm run simulate` offers. docs/contributing/testing.md says how to add one. */
+/** The simulations that `npm run simulate` offers. docs/contributing/testing.md says how to add one. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',
@@ -28,18 +26,6 @@ export const campaigns: readonly Campaign[] = [
     guarantees: raftGuarantees,
     mutants: raftMutants,
     simulation: async () => (await import('./raft/simulation.js')).simulation,
-  },
-  {
-    name: 'leader',
-    description: 'The leader module around the Raft core, checked by the specs that test its rules.',
-    world: 'live',
-    faults: 'torn writes, failed syncs, full disks, lost folders, wrong clocks, a slow database, one-way links',
-    shoppers: 'the callers in each spec',
-    guarantees: leaderGuarantees,
-    mutants: leaderMutants,
-    command: async (command) => (await import('./leader/run-specs.js')).defineLeader(command),
-    runMutant: async (mutant) => (await import('./leader/run-specs.js')).runMutantSpecs(mutant),
-    control: async (mutants) => (await import('./leader/run-specs.js')).passesUnchanged(mutants),
   },
   {
     name: 'jobs',

@@ -22,8 +22,6 @@ export interface Campaign {
   readonly command?: (command: Command) => Promise<unknown>;
   /** Runs one mutant, for a campaign that has no simulation. Rejects if the run is inconclusive. */
   readonly runMutant?: (mutant: Mutant) => Promise<Catch | undefined>;
-  /** The control run before `runMutant`. Resolves to whether the same tests pass without the bugs. */
-  readonly control?: (mutants: readonly Mutant[]) => Promise<boolean>;
 }
 
 /** Generates and runs fault schedules in virtual time. A plan is a schedule as JSON, and determines its outcome. */

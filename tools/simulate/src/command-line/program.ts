@@ -10,10 +10,7 @@ import { listCommand } from './list-command.js';
 
 /** Loads the plugins, unless the arguments name a command that works without them. */
 export async function pluginsFor([name = '']: readonly string[]): Promise<readonly Plugin[]> {
-  const standalone = [
-    ...ownCampaigns.map(({ name }) => name),
-    ...['replay', 'known-bugs', 'leader-mutants', 'cache-mutants'],
-  ];
+  const standalone = [...ownCampaigns.map(({ name }) => name), ...['replay', 'known-bugs', 'cache-mutants']];
   return standalone.includes(name) ? [] : [await loadPlugin('chaos'), await loadPlugin('teach')];
 }
 

@@ -15,7 +15,7 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The source file that contains the rule, if it is not the file of the first edit. */
   readonly file?: string;
-  /** What detects the bug: the name of a simulation variant, or the spec files that must fail. */
+  /** The name of the simulation variant that detects the bug. */
   readonly where?: string;
   /** The seed of a simulation run that has detected the mutant before. `--quick` tries it first. */
   readonly likelySeed?: number;

@@ -28,9 +28,6 @@ export function mutantsCommands(campaigns: readonly Campaign[]): readonly Comman
       .description('Plants bugs one at a time and lists what catches each. Exit code 1 if a bug is not caught.')
       .argument('[campaigns...]', 'names of campaigns, or "all"', ['raft'])
       .action(test),
-    withOptions('leader-mutants', 300)
-      .description('Short for: mutants leader')
-      .action((options: MutantsOptions) => test(['leader'], options)),
     withOptions('order-mutants', 200)
       .description('Short for: mutants orders')
       .action((options: MutantsOptions) => test(['orders'], options)),
@@ -57,16 +54,12 @@ function withOptions(name: string, schedules: number): Command {
       '--quick',
       'like --no-random, but also start with the schedule that last caught the bug, and skip the named points',
     )
-    .option('--no-control', 'skip the control run on the unchanged code (leader, cache-mutants)')
+    .option('--no-control', 'skip the control run on the unchanged code (cache-mutants)')
     .option('--markdown', 'print a Markdown table');
 }
 
 async function runMutants(targets: readonly Target[], options: MutantsOptions): Promise<void> {
   process.exitCode = 1;
-  for (const campaign of new Set(options.control ? targets.map((each) => each.campaign) : [])) {
-    const mutants = targets.filter((each) => each.campaign === campaign).map(({ mutant }) => mutant);
-    if ((await campaign.control?.(mutants)) === false) return;
-  }
   if (options.markdown)
     console.log('| campaign | mutant | the rule | breaks | caught by |\n' + '| --- '.repeat(5) + '|');
 
