@@ -6,7 +6,7 @@ import { type LocalStore, startStore } from '@toystore/lab';
 import type { Browser, BrowserContext, Route } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
 import { setPrice, ShopTab, stockOf } from '../shop-tab.js';
-import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
+import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
 
 jest.setTimeout(240_000);
 
