@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 
+import { readCodeCache } from './code-cache.js';
 import { nameSourcesInStacks } from './source-lines.js';
 
 /** What the entry module of a bundle exports. Loading it starts nothing. */
@@ -19,7 +20,7 @@ type BundleInput = readonly [path: string, modifiedMs: number, digest: string];
 /** The files of a bundle, relative to the folder of its project. */
 export const bundleFiles = {
   code: 'bundle/program.js',
-  /** V8's code cache. A different version of Node.js rejects it, and compiles the code instead. */
+  /** V8's code cache. A different version of Node.js ignores it, and compiles the code instead. */
   codeCache: 'bundle/program.cache',
   sourceLines: 'bundle/program.lines',
   /** The build writes this file last, so the bundle counts as missing without it. */
@@ -57,11 +58,10 @@ export function areModulesWanted({ execArgv, env }: Pick<NodeJS.Process, 'execAr
 export function loadBundle(project: string): { readonly program: Program; readonly script: Script } {
   const root = rootOf(project);
   const filename = join(project, bundleFiles.code);
-  const codeCache = join(project, bundleFiles.codeCache);
   nameSourcesInStacks({ filename, root, readTable: currentContentOf(join(project, bundleFiles.sourceLines)) });
   const script = new Script(readFileSync(filename, 'utf8'), {
     filename,
-    cachedData: existsSync(codeCache) ? readFileSync(codeCache) : undefined,
+    cachedData: readCodeCache(join(project, bundleFiles.codeCache)),
   });
   const importMetaOf = (path: string): Partial<ImportMeta> => {
     const file = join(root, path);
