@@ -13,6 +13,7 @@ export {
   type Mismatch,
   type RunReport,
 } from './fleet/fleet-report.js';
+export { hitRate } from './fleet/hit-rate.js';
 export { latencyCharts, latencyTable, milliseconds, type RunSeries } from './fleet/latency-charts.js';
 export { gradedRequirements, type RequirementId, type RequirementResult } from './fleet/requirement-result.js';
 export { CourseRecorder, type CourseSlice, lengthOf, type Pause, type RunCourse } from './fleet/run-course.js';

@@ -33,7 +33,8 @@ A shopper orders 1 to 5 units of a toy that is in stock. It writes each order to
 before it sends it. If the store supports idempotency keys (see --idempotency-keys), the shopper
 retries up to three times with the same key after a broken connection, a timeout, 408, 429 or 5xx.
 Latencies include the retries. A sweep runs its probabilities in sequence, so the first ones include
-the warm-up of the store and the client.
+the warm-up of the store and the client, which npm run evaluate leaves out. The hit rate is shown
+if the store's responses have a Cache-Status header.
 
 client-N.csv has the columns number,name,quantity,key,cost. A different cost is a mismatch, but a
 missing cost or a rejected order is not. Only one run at a time may use an --out folder.

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { LoopbackPeer } from '@toystore/contracts/testing';
+import { LoopbackPeer, type PeerAnswer } from '@toystore/contracts/testing';
 import { fleetPage } from '@toystore/report';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,8 @@ import { FakeStore, problem } from '../testing/fake-store.js';
 import { runFleet } from './run-fleet.js';
 
 const store = { fake: new FakeStore(), sessions: new Set<string>(), faultyLists: 0, lateCalls: 0, isForeign: false };
+/** Returns the `Cache-Status` of the next response to a product query. */
+let cacheStatus: (() => string) | undefined;
 let peer: LoopbackPeer;
 let url: string;
 let folder: string;
@@ -20,13 +22,16 @@ beforeEach(async () => {
   store.faultyLists = 0;
   store.lateCalls = 0;
   store.isForeign = false;
+  cacheStatus = undefined;
   folder = mkdtempSync(join(tmpdir(), 'client-fleet-'));
   peer = new LoopbackPeer((call) => {
     store.sessions.add(String(call.headers['session-id']));
     if (store.isForeign) return { kind: 'answer', status: 404 };
     if ((store.lateCalls -= 1) >= 0) return { kind: 'answer', status: 408 };
     if (call.path === '/products' && (store.faultyLists -= 1) >= 0) return problem(503, 'unavailable');
-    return store.fake.respond(call);
+    const response = store.fake.respond(call) as PeerAnswer;
+    const isQuery = call.path.startsWith('/products/') && response.kind === 'answer' && response.status === 200;
+    return isQuery && cacheStatus ? { ...response, headers: { 'cache-status': cacheStatus() } } : response;
   });
   url = await peer.start();
 });
@@ -66,10 +71,30 @@ describe('runFleet (the load-testing client)', () => {
   it.each([
     [[0], false],
     [[0, 1], true],
-  ])('warns about the warm-up only in a sweep: %j', async (probs, warns) => {
+  ])('warns about the warm-up, and names npm run evaluate, only in a sweep: %j', async (probs, warns) => {
     const report = await runFleet({ url, clients: 1, requests: 1, probs, seed: 1 });
 
-    expect([reportText(report), fleetPage(report)].map((text) => text.includes('warm-up'))).toEqual([warns, warns]);
+    expect([reportText(report), fleetPage(report)].map((text) => /warm-up.*npm run evaluate/.test(text))).toEqual([
+      warns,
+      warns,
+    ]);
+  });
+
+  it('reports the hit rate of each probability, from the queries of that run alone', async () => {
+    let queries = 0;
+    cacheStatus = () => (++queries <= 15 ? 'frontend; hit; ttl=59' : 'frontend; fwd=uri-miss; stored');
+
+    const report = await runFleet({ url, clients: 2, requests: 5, probs: [0, 0.5, 1], seed: 1 });
+
+    expect(report.runs.map(({ cache }) => cache)).toEqual([10, 5, 0].map((hits) => ({ hits, misses: 10 - hits })));
+    expect(reportText(report)).toMatch(/^prob +hit rate +queries.*\n +0 +100% +10 .*\n +0.5 +50% +10 .*\n +1 +0% +10 /);
+    expect(fleetPage(report)).toMatch(/hit rate.*>100%<.*>50%<.*>0%</s);
+  });
+
+  it('reports no hit rate for a store that sends no Cache-Status', async () => {
+    const report = await runFleet({ url, clients: 1, requests: 5, probs: [0, 1], seed: 1 });
+
+    expect(reportText(report) + fleetPage(report)).not.toContain('hit rate');
   });
 
   it('stops at its time limit, with all orders verified', async () => {

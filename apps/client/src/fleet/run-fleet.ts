@@ -140,12 +140,13 @@ async function runOne(
   const { prob } = run;
   const { clients, requests } = options;
   const latency = { query: new LatencyRecorder(), order: new LatencyRecorder(), lookup: new LatencyRecorder() };
+  const cache = { hits: 0, misses: 0 };
   const startMs = systemClock.now();
   const course = new CourseRecorder(sinceEpoch(startMs));
   const closesAtMs = startMs + (options.seconds ?? Infinity) * 1_000;
   const ends = await Promise.allSettled(
     Array.from({ length: clients }, (_, client) =>
-      runClient(options, { ...run, number: client + 1, latency, course, closesAtMs }),
+      runClient(options, { ...run, number: client + 1, latency, cache, course, closesAtMs }),
     ),
   );
   // Errors are thrown only after all simulated shoppers have finished, so that one that failed to start does not
@@ -161,6 +162,7 @@ async function runOne(
       clients,
       requests,
       latency: { query: latency.query.summary(), order: latency.order.summary(), lookup: latency.lookup.summary() },
+      ...(cache.hits + cache.misses > 0 && { cache }),
       course: course.course(),
       elapsedMs,
     },
@@ -177,13 +179,14 @@ interface ClientRun {
   readonly failures: FailureWatch;
   readonly number: number;
   readonly latency: Readonly<Record<RequestKind, LatencyRecorder>>;
+  readonly cache: { hits: number; misses: number };
   readonly course: CourseRecorder;
   readonly closesAtMs: number;
 }
 
 async function runClient(
   options: FleetOptions,
-  { part, prob, interruption, connector, history, failures, number, latency, course, closesAtMs }: ClientRun,
+  { part, prob, interruption, connector, history, failures, number, latency, cache, course, closesAtMs }: ClientRun,
 ): Promise<SessionReport> {
   const client = `client-${number}`;
   const urls = urlsOf(options);
@@ -206,6 +209,8 @@ async function runClient(
     const observer: SessionObserver = {
       queried: (ms: number) => {
         record('query', ms);
+        const isHit = connection.wasCacheHit();
+        if (isHit !== undefined) cache[isHit ? 'hits' : 'misses'] += 1;
         course.queried(sinceEpoch(systemClock.now()), ms);
       },
       ordered: (ms: number, outcome: string) => {

@@ -2,6 +2,7 @@ import {
   describeFailedRequest,
   type FleetReport,
   gradedRequirements,
+  hitRate,
   type LatencySummary,
   type RequirementResult,
   type RunReport,
@@ -22,8 +23,10 @@ const tooFewMark = '*';
  * requests, the checked requirements and the verdict.
  */
 export function reportText(report: FleetReport): string {
+  const hasHitRates = report.runs.some(({ cache }) => cache !== undefined);
   const head = [
     'prob',
+    ...(hasHitRates ? ['hit rate'] : []),
     'queries',
     'p50',
     'p95',
@@ -43,6 +46,7 @@ export function reportText(report: FleetReport): string {
   ];
   const rows = report.runs.map((run) => [
     String(run.prob),
+    ...(hasHitRates ? [hitRate(run)] : []),
     ...latencyCells(run.latency.query),
     String(run.orders.placed),
     ...latencyCells(run.latency.order).slice(1),

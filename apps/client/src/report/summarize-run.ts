@@ -1,7 +1,7 @@
 import type { RunReport } from '@toystore/report';
 import type { SessionReport } from '../session/run-session.js';
 
-type RunFacts = Pick<RunReport, 'prob' | 'clients' | 'requests' | 'latency' | 'course' | 'elapsedMs'>;
+type RunFacts = Pick<RunReport, 'prob' | 'clients' | 'requests' | 'cache' | 'latency' | 'course' | 'elapsedMs'>;
 
 export function summarizeRun(facts: RunFacts, sessions: readonly SessionReport[]): RunReport {
   const total = (count: (session: SessionReport) => number): number =>
@@ -13,6 +13,7 @@ export function summarizeRun(facts: RunFacts, sessions: readonly SessionReport[]
     queries: total(({ queries }) => queries),
     notFound: total(({ notFound }) => notFound),
     failedQueries: total(({ failedQueries }) => failedQueries),
+    ...(facts.cache && { cache: facts.cache }),
     orders: {
       wanted: total(({ wanted }) => wanted),
       soldOut: total(({ soldOut }) => soldOut),

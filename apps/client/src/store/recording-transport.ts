@@ -31,6 +31,12 @@ export class RecordingTransport implements HttpTransport {
     return this.transport.close();
   }
 
+  /** Whether the last response came from a cache, or undefined if it has no `Cache-Status` (RFC 9211). */
+  wasCacheHit(): boolean | undefined {
+    const status = this.last?.response?.headers['cache-status'];
+    return status === undefined ? undefined : /; *hit *([;,]|$)/.test(String(status));
+  }
+
   /**
    * Describes the last request as a failure. `error` is the error with which the typed client rejected, if any. Returns
    * undefined if the client itself aborted the request.

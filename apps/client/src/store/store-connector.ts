@@ -35,6 +35,8 @@ export interface StoreConnection {
   /** Returns the client for this project's store or a third-party one. Call it after any `toys()` has resolved. */
   store(): ShopperApi;
   isOwnStore(): boolean;
+  /** Whether the last response came from a cache, or undefined if the store did not report it. */
+  wasCacheHit(): boolean | undefined;
   close(): Promise<void>;
 }
 
@@ -105,6 +107,7 @@ export class StoreConnector {
       toys: ({ failFast }) => this.findToys(link, { failFast }),
       store: () => failures?.watch(link.store(), transport) ?? link.store(),
       isOwnStore: () => this.kind === 'own',
+      wasCacheHit: () => transport.wasCacheHit(),
       close: () => transport.close(),
     };
   }

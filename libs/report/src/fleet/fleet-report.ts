@@ -28,6 +28,8 @@ export interface RunReport {
   readonly queries: number;
   readonly notFound: number;
   readonly failedQueries: number;
+  /** The queries by the `Cache-Status` of their responses. It is absent if no response had that header. */
+  readonly cache?: { readonly hits: number; readonly misses: number };
   readonly orders: {
     /** How often a client intended to order after a product read. Each case is also counted under its outcome. */
     readonly wanted: number;

@@ -3,6 +3,7 @@ import { type ChartLine, lineChart } from '../chart/line-chart.js';
 import { markup, type Markup, type Part } from '../page/markup.js';
 import { table } from '../page/page.js';
 import type { LatencySummary, RunReport } from './fleet-report.js';
+import { hitRate } from './hit-rate.js';
 import { shownPercentile } from './sample-size.js';
 
 /** Load test runs that differ only in the probability that a product read is followed by an order. */
@@ -60,18 +61,21 @@ export function latencyCharts(series: readonly RunSeries[]): readonly Markup[] {
 /** Renders the data of the latency charts as a table with one row per run. */
 export function latencyTable(series: readonly RunSeries[]): Markup {
   const isNamed = series.length > 1;
+  const hasHitRates = series.some(({ runs }) => runs.some(({ cache }) => cache !== undefined));
   const rows = series.flatMap(({ circumstance, runs }) =>
-    byProbability(runs).map(({ prob, latency, queries, orders, retries }) => [
-      isNamed ? `${prob}, ${circumstance}` : prob,
-      ...cells(queries, latency.query),
-      ...cells(orders.placed, latency.order),
-      ...cells(latency.lookup?.count ?? 0, latency.lookup ?? noSamples),
-      retries,
+    byProbability(runs).map((run) => [
+      isNamed ? `${run.prob}, ${circumstance}` : run.prob,
+      ...(hasHitRates ? [hitRate(run)] : []),
+      ...cells(run.queries, run.latency.query),
+      ...cells(run.orders.placed, run.latency.order),
+      ...cells(run.latency.lookup?.count ?? 0, run.latency.lookup ?? noSamples),
+      run.retries,
     ]),
   );
   return table(
     [
       'share of orders',
+      ...(hasHitRates ? ['hit rate'] : []),
       ...['queries', 'orders', 'lookups'].flatMap((name) => [name, 'p50', 'p95', 'p99, ms']),
       'retries',
     ],
