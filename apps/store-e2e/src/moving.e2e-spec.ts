@@ -27,7 +27,7 @@ function ends<T extends TestServer>(server: T): T {
 
 async function placeOrder(store: LocalStore, key: string) {
   const transport = new UndiciTransport({ baseUrl: store.url, receiver: 'store', connections: 1 });
-  const order = { name: 'tux', quantity: 1, key, include: 'cost', deadlineMs: 60_000 } as const;
+  const order = { name: 'tux', quantity: 1, key, deadlineMs: 60_000 } as const;
   return new StallTolerantClient(transport).placeOrder(order).finally(() => transport.close());
 }
 

@@ -17,10 +17,7 @@ export async function readBack(shop: StoreClient, orders: readonly ExpectedOrder
   const read = async (): Promise<void> => {
     for (let order = left.pop(); order !== undefined; order = left.pop()) {
       const { number, name, quantity, cost, time } = order;
-      const result = await shop.order(number, {
-        deadlineMs: 15_000,
-        include: time === undefined ? 'cost' : 'cost,time',
-      });
+      const result = await shop.order(number, { deadlineMs: 15_000 });
       expect(result).toMatchObject({
         kind: 'order',
         order: {

@@ -99,7 +99,7 @@ export class Shoppers {
 
   private async send(request: OrderRequest): Promise<{ kind: string; orderNumber: number; cost?: number | undefined }> {
     try {
-      const result = await this.store.placeOrder({ ...request, include: 'cost', deadlineMs: timeoutMs });
+      const result = await this.store.placeOrder({ ...request, deadlineMs: timeoutMs });
       return result.kind === 'placed' ? result : { ...result, orderNumber: -1 };
     } catch (error) {
       // A timeout or a lost connection leaves the outcome unknown, so the order is retried.

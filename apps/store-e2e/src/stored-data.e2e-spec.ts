@@ -86,7 +86,7 @@ describe('a data folder that an earlier release has written', () => {
       expect(orders).toHaveLength(stored.orders);
       await readBack(first.shop, orders);
       const [{ name, quantity, cost }] = orders as [(typeof orders)[0]];
-      const again = await first.shop.placeOrder({ name, quantity, key, include: 'cost', deadlineMs: 30_000 });
+      const again = await first.shop.placeOrder({ name, quantity, key, deadlineMs: 30_000 });
       expect(again).toMatchObject({ kind: 'placed', orderNumber: 0, replayed: true });
       expect((again as OrderPlaced).cost).toBe(cost);
       const next = await first.shop.placeOrder({ name: 'tux', quantity: 1, key: 'next', deadlineMs: 30_000 });

@@ -30,8 +30,6 @@ export const catalogRoutes = {
   sales: '/sales',
   toys: '/toys',
   corrections: '/toys/corrections',
-  /** The lab of 0.10.0 sends a correction with `add` to this path. */
-  deliveries: '/toys/deliveries',
   subscribers: '/subscribers',
   heartbeat: '/subscribers/:id/heartbeat',
   audit: '/audit',

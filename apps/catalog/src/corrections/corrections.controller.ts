@@ -6,10 +6,9 @@ import { CorrectionsService } from './corrections.service.js';
  * Lets an operator change or remove a toy. Status 504 means that the outcome is unknown. After 4xx, 501 and 503,
  * nothing was changed.
  *
- * A delivery is a correction with the field `add`. Clients send it to a path of its own, so that a catalog from before
- * deliveries responds with 404 instead of ignoring that field.
+ * A delivery is a correction with the field `add`.
  */
-@Controller([catalogRoutes.corrections, catalogRoutes.deliveries])
+@Controller(catalogRoutes.corrections)
 export class CorrectionsController {
   constructor(private readonly corrections: CorrectionsService) {}
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
-import { StockStateMachine, StoredSettings } from '@toystore/domain/catalog';
+import { StockStateMachine } from '@toystore/domain/catalog';
 import { RestockService } from '../restock/restock.service.js';
 import { CatalogApp } from '../testing/catalog-app.js';
 
@@ -78,16 +78,5 @@ describe("a catalog's CURRENCY and RESTOCK", () => {
     await expect(run({ ...shop, TOYS_CSV: join(home, 'missing.csv') })).rejects.toThrow('missing.csv');
 
     expect((await run({})).settings).toEqual({});
-  });
-
-  it('are repeated only after the log has grown', async () => {
-    const catalog = await CatalogApp.start({ store, folder, env: shop });
-    const { ledger } = catalog.app.get(StockStateMachine);
-    const opened = ledger.sequence;
-
-    for (let round = 0; round < 3; round++) await catalog.app.get(StoredSettings).repeat();
-    await catalog.stop();
-
-    expect(ledger.sequence).toBe(opened + 1);
   });
 });

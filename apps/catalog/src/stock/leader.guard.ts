@@ -7,7 +7,7 @@ import { notLeader } from './stock-problems.js';
 
 /**
  * The routes that serve stock or renew leases. For these, a quorum must confirm that this catalog is still the leader.
- * Each entry includes the paths below it, so `toys` also covers imports, corrections and deliveries.
+ * Each entry includes the paths below it, so `toys` also covers imports and corrections.
  */
 const quorumCheckedRoutes: readonly string[] = [
   catalogRoutes.products,

@@ -14,10 +14,7 @@ export class ToysController {
     return this.toys.export();
   }
 
-  /**
-   * Imports a toy list. Without `apply=true` it only reports what would change. The manual's requests and the lab of
-   * 0.10.0 send import options to `/toys/imports`.
-   */
+  /** Imports a toy list. Without `apply=true` it only reports what would change. The manual documents both paths. */
   @Post(['', 'imports'])
   @HttpCode(200)
   import(@Body() body: unknown, @Query() query: Record<string, unknown>): Promise<ToyImportReport> {

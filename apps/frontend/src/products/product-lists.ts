@@ -8,7 +8,7 @@ import { RebuildBudget } from './rebuild-budget.js';
 interface CurrentList {
   readonly kind: 'list';
   readonly list: PreparedList;
-  /** The catalog's ETag. A catalog of 0.10.0 sends none, and so sends its list for every read. */
+  /** The catalog's ETag. */
   readonly catalogTag: string | undefined;
 }
 

@@ -50,8 +50,7 @@ export class AuditController {
       commitIndex,
       appliedIndex,
       orders: ledger.orderCount,
-      // Despite its name, which the lab of 0.10.0 reads, this field counts all orders that are not recorded yet,
-      // including those in flight.
+      // Despite its name, this field counts all orders that are not recorded yet, including those in flight.
       openIntents: ledger.legacy.openCount + this.unrecordedCount(role),
       settledThrough: ledger.legacy.settledThrough,
       hash: ledger.hash,

@@ -87,7 +87,7 @@ export class UpgradedStore {
   async ordersWithoutTime(): Promise<number[]> {
     const numbers: number[] = [];
     for (const { number } of this.acknowledged) {
-      const found = await this.under.shop.order(number, { include: 'time', deadlineMs: 15_000 });
+      const found = await this.under.shop.order(number, { deadlineMs: 15_000 });
       if (found.kind !== 'order' || found.order.time === undefined) numbers.push(number);
     }
     return numbers;

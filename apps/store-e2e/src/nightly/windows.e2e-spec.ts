@@ -127,7 +127,7 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
   it('still has the orders after a restart, and shuts every service down cleanly after Ctrl-C', async () => {
     up = wine.node('C:\\store\\tools\\lab\\dist\\main.js', 'up', '--port', `${port}`, '--data-dir', `C:\\${folder}`);
     await untilOpen();
-    const first: unknown = await (await fetch(`http://127.0.0.1:${port}/orders/0?include=cost`)).json();
+    const first: unknown = await (await fetch(`http://127.0.0.1:${port}/orders/0`)).json();
 
     up.child.kill('SIGINT');
 

@@ -43,7 +43,7 @@ export type StockListResult =
   | {
       readonly kind: 'stock_list';
       readonly list: StockList;
-      /** The list's ETag, for `knownTag`. A catalog of 0.10.0 sends none. */
+      /** The list's ETag, for `knownTag`. */
       readonly tag?: string | undefined;
     }
   | { readonly kind: 'unchanged' }
@@ -186,8 +186,6 @@ export class CatalogClient {
   async getCurrency(options: CallOptions = {}): Promise<CurrencyResult> {
     const { response, target } = await this.sender.get(catalogRoutes.store, options);
     if (response.status === 200) return { kind: 'currency', ...readMessage(StoredCurrency, response, target) };
-    // A catalog of 0.10.0 has no such route, and stores no currency.
-    if (response.status === 404) return { kind: 'currency' };
     return unavailableOrThrow(readProblem(response), target);
   }
 

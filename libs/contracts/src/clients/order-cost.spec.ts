@@ -16,17 +16,12 @@ const sale: OpenSale = { ...keyed, outcome: 'sold', costCents: 7_797 };
 const serving = (json: unknown): MemoryTransport => new MemoryTransport(() => ({ kind: 'answer', status: 200, json }));
 
 describe('the cost of an order', () => {
-  it('is requested by StoreClient only when the caller passes the option include=cost', async () => {
+  it('is read by StoreClient from the store', async () => {
     const transport = serving({ data: { order_number: 7, number: 7, ...content, cost: 77.97 } });
     const store = new StoreClient(transport);
 
-    expect(await store.placeOrder({ ...order, include: 'cost' })).toMatchObject({ cost: 77.97 });
-    expect(await store.order(7, { include: 'cost' })).toMatchObject({ order: { cost: 77.97 } });
-    await store.placeOrder(order);
-    await store.order(7);
-
-    const paths = transport.calls.map(({ path }) => path);
-    expect(paths).toEqual(['/orders?include=cost', '/orders/7?include=cost', '/orders', '/orders/7']);
+    expect(await store.placeOrder(order)).toMatchObject({ cost: 77.97 });
+    expect(await store.order(7)).toMatchObject({ order: { cost: 77.97 } });
     expect(JSON.parse(String(transport.calls[0]?.body))).toEqual(content);
   });
 

@@ -43,13 +43,8 @@ export interface ProductCallOptions extends CallOptions {
   readonly minVersion?: string | undefined;
 }
 
-interface IncludeQuery {
-  /** A frontend of 0.10.0 returns only the computed fields that this list names, such as `cost,time`. */
-  readonly include?: string;
-}
-
 /** An order for `StoreClient.placeOrder`. */
-export interface StoreOrder extends Omit<OrderToPlace, 'maxCostCents'>, IncludeQuery {
+export interface StoreOrder extends Omit<OrderToPlace, 'maxCostCents'> {
   /**
    * The highest cost of the whole order, such as `3 * 46.99`, which is rounded to the cent. A dearer order results in
    * `price_too_high`. By default, the order buys at the current price.
@@ -111,7 +106,7 @@ export class StoreClient {
   async placeOrder(order: StoreOrder): Promise<OrderOutcome> {
     const { key, maxCost, deadlineMs, signal } = order;
     const headers = { [headerNames.idempotencyKey]: key, ...writeMaxCost(maxCost) };
-    const { response, target } = await this.sender.post(withQuery(publicRoutes.orders, order), contentOf(order), {
+    const { response, target } = await this.sender.post(publicRoutes.orders, contentOf(order), {
       headers,
       deadlineMs,
       signal,
@@ -124,8 +119,8 @@ export class StoreClient {
   }
 
   /** Looks an order up by its number. The result has no note. */
-  async order(number: number, options: CallOptions & IncludeQuery = {}): Promise<StoreOrderResult> {
-    const { response, target } = await this.sender.get(withQuery(orderPath(number), options), options);
+  async order(number: number, options: CallOptions = {}): Promise<StoreOrderResult> {
+    const { response, target } = await this.sender.get(orderPath(number), options);
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, response, target).data };
     const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
@@ -137,8 +132,4 @@ export class StoreClient {
 function retryableOrThrow(problem: ProblemResponse, target: CallTarget): Unavailable {
   const { status, detail, retryAfterMs } = problem;
   return status === 408 ? { kind: 'unavailable', detail, retryAfterMs } : unavailableOrThrow(problem, target);
-}
-
-function withQuery(path: string, { include }: IncludeQuery): string {
-  return include === undefined ? path : `${path}?include=${include}`;
 }

@@ -15,10 +15,7 @@ export function maxPricesOf(orders: readonly Pick<OrderRequest, 'quantity' | 'ma
   );
 }
 
-/**
- * Writes the `Max-Prices` header of a batch, such as `4699,,2599`. It is a header because a catalog of 0.10.0 rejects
- * unknown fields of the body.
- */
+/** Writes the `Max-Prices` header of a batch, such as `4699,,2599`. */
 export function writeMaxPrices(maxPrices: MaxPrices): Record<string, string> {
   return maxPrices.length === 0 ? {} : { [headerNames.maxPrices]: maxPrices.join(',') };
 }

@@ -1,10 +1,5 @@
 /** The fields that a call's `Authorization` header contains in addition to the signature, which covers them. */
 export interface CallCredentials {
-  /**
-   * This release signs only version 2. A process of 0.10.0 requests a challenge with version 1, which has a time in
-   * place of the challenge. No time equals a challenge, so such a call is always rejected as `unchallenged`.
-   */
-  readonly version: 1 | 2;
   readonly sender: string;
   readonly receiver: string;
   /** The receiver's random value, which proves that the call was not signed before the receiver started. */
@@ -21,22 +16,19 @@ export interface SignedCredentials extends CallCredentials {
 }
 
 const form =
-  /^Toystore-([12]) ([A-Za-z0-9][A-Za-z0-9._-]{0,63}):([A-Za-z0-9][A-Za-z0-9._-]{0,63}):([0-9]{1,15}|[A-Za-z0-9_-]{16}):([A-Za-z0-9_-]{16}):([1-9][0-9]{0,14}):([A-Za-z0-9_-]{1,64})$/;
-const challengeLength = 16;
+  /^Toystore-2 ([A-Za-z0-9][A-Za-z0-9._-]{0,63}):([A-Za-z0-9][A-Za-z0-9._-]{0,63}):([A-Za-z0-9_-]{16}):([A-Za-z0-9_-]{16}):([1-9][0-9]{0,14}):([A-Za-z0-9_-]{1,64})$/;
 
 /** Formats the `Authorization` header as `Toystore-2 sender:receiver:challenge:session:serial:mac`. */
 export function writeCallHeader(call: CallCredentials, mac: string): string {
-  return `Toystore-${call.version} ${call.sender}:${call.receiver}:${call.challenge}:${call.session}:${call.serial}:${mac}`;
+  return `Toystore-2 ${call.sender}:${call.receiver}:${call.challenge}:${call.session}:${call.serial}:${mac}`;
 }
 
 /** Parses the `Authorization` header. Returns `undefined` if it is malformed. */
 export function readCallHeader(raw: string): SignedCredentials | undefined {
   const match = form.exec(raw);
   if (match === null) return undefined;
-  const [, digit, sender = '', receiver = '', challenge = '', session = '', serial = '', mac = ''] = match;
-  const version = digit === '2' ? 2 : 1;
-  if ((challenge.length === challengeLength) !== (version === 2)) return undefined;
-  return { version, sender, receiver, challenge, session, serial: Number(serial), mac };
+  const [, sender = '', receiver = '', challenge = '', session = '', serial = '', mac = ''] = match;
+  return { sender, receiver, challenge, session, serial: Number(serial), mac };
 }
 
 export const isPartyId = (id: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(id);

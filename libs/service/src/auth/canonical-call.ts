@@ -21,5 +21,5 @@ const digestOfNoBody = hash('sha256', '', 'hex');
  */
 export function canonicalCall(call: CallCredentials, { method, path, body }: CallContent): string {
   const digest = body.length === 0 ? digestOfNoBody : hash('sha256', body, 'hex');
-  return `toystore-call-${call.version}\n${method}\n${path}\n${call.sender}\n${call.receiver}\n${call.challenge}\n${call.session}:${call.serial}\n${digest}`;
+  return `toystore-call-2\n${method}\n${path}\n${call.sender}\n${call.receiver}\n${call.challenge}\n${call.session}:${call.serial}\n${digest}`;
 }

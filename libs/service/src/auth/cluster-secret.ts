@@ -61,7 +61,7 @@ async function readSecret(file: string, warn: ClusterSecretSource['warn']): Prom
       `Others than its owner may use the cluster secret ${file} (mode ${(mode & 0o777).toString(8)}). Run: chmod 600 ${file}`,
     );
   }
-  // Only warn about a UTF-16 or binary file. 0.10.0 also reads it as UTF-8, so decoding it differently would change
+  // Only warn about a UTF-16 or binary file. Running peers have read it as UTF-8, so another decoding would change
   // the secret during a rolling upgrade.
   if (content.includes('\0')) {
     warn?.(

@@ -70,7 +70,7 @@ describe('HmacAuthenticator', () => {
     ['with an empty signature', (call) => ({ ...call, headers: { authorization: '' } }), 'malformed'],
     [
       'with a signature of 10,000 colons',
-      (call) => ({ ...call, headers: { authorization: `Toystore-1 ${':'.repeat(10_000)}` } }),
+      (call) => ({ ...call, headers: { authorization: `Toystore-2 ${':'.repeat(10_000)}` } }),
       'malformed',
     ],
     ['with a short MAC', (call) => withMac(call, (mac) => mac.slice(0, 10)), 'bad_signature'],

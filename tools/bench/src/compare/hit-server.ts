@@ -18,16 +18,7 @@ class ToysController {
   }
 }
 
-// Releases up to 0.10.0 reject this mode, and run in it when no mode is named.
-const mode = await NestFactory.createApplicationContext(
-  CoherentCacheModule.forRoot({ instances: 'one', metrics: false }),
-  { logger: false, abortOnError: false },
-).then(
-  (probe) => probe.close().then(() => ({ instances: 'one' }) as const),
-  () => ({}) as never,
-);
-
-@Module({ imports: [CoherentCacheModule.forRoot(mode)], controllers: [ToysController] })
+@Module({ imports: [CoherentCacheModule.forRoot({ instances: 'one' })], controllers: [ToysController] })
 class ToysModule {}
 
 const app = await (process.env['PLATFORM'] === 'Fastify'

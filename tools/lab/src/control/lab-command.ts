@@ -35,7 +35,7 @@ export type LabCommand =
     }
   /**
    * Imports a toy list. `list` is the CSV file in base64. An import with options has the kind
-   * `import-toys-with-options`, which 0.10.0 sends and expects.
+   * `import-toys-with-options`.
    */
   | {
       readonly kind: 'import-toys' | 'import-toys-with-options';

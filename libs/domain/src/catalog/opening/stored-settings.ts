@@ -17,8 +17,8 @@ export const givenSettingsToken = Symbol('the shop settings that this process wa
 /** Keeps the shop settings in the catalog's log, so that no later start has to repeat them. */
 @Injectable()
 export class StoredSettings {
-  /** The log index of the last entry that this process wrote. */
-  private storedAt: number | undefined;
+  /** Whether this process has written the settings to the log. */
+  private hasStored = false;
 
   constructor(
     private readonly machine: StockStateMachine,
@@ -34,21 +34,15 @@ export class StoredSettings {
   /** Call this when the process begins to lead, before it serves. Throws any error of `ReplicatedLog.propose`. */
   async store(): Promise<void> {
     const settings = this.chosen;
-    if (Object.keys(settings).length > 0) this.storedAt = (await this.log.propose({ kind: 'version', settings })).index;
-  }
-
-  /**
-   * Stores the settings again if the log has grown since. A standby of 0.10.0 leaves them out of its snapshots, and
-   * would otherwise lack them after its upgrade.
-   */
-  async repeat(): Promise<void> {
-    if (this.storedAt !== this.machine.ledger.sequence) await this.store();
+    if (Object.keys(settings).length === 0) return;
+    await this.log.propose({ kind: 'version', settings });
+    this.hasStored = true;
   }
 
   private get chosen(): ShopSettings {
     const { recorded, set } = this.given;
     const { settings, areSettingsOutdated } = this.machine.ledger;
-    const isRecordNewer = areSettingsOutdated && this.storedAt === undefined;
+    const isRecordNewer = areSettingsOutdated && !this.hasStored;
     return { ...recorded, ...settings, ...(isRecordNewer && recorded), ...set };
   }
 }

@@ -171,8 +171,8 @@ export interface LeaseCommand {
 }
 
 /**
- * Stores shop settings, and keeps those that it omits. It has the kind of a `VersionCommand`, which 0.10.0 applies
- * without any effect, so a catalog of that release can still follow or open the log.
+ * Stores shop settings, and keeps those that it omits. It shares the kind of a `VersionCommand`, because stored logs
+ * contain it in this form.
  */
 export interface SettingsCommand {
   readonly kind: 'version';

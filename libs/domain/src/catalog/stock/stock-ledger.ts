@@ -159,7 +159,7 @@ export class StockLedger {
     return this.shopSettings?.values ?? {};
   }
 
-  /** Whether a catalog of 0.10.0 has led since the settings were stored. Any later release stores them in each term. */
+  /** Whether the log's last term stored no settings although an earlier one did, as in a folder that 0.10.0 led last. */
   get areSettingsOutdated(): boolean {
     return this.entryTerm > (this.shopSettings?.term ?? Infinity);
   }

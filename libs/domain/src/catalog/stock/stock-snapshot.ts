@@ -28,7 +28,7 @@ export interface StockSnapshot {
   /** The stock counters of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];
   readonly hasDeliveries?: true;
-  /** The shop settings, and the catalog's term in which they were stored. A catalog of 0.10.0 drops this field. */
+  /** The shop settings, and the catalog's term in which they were stored. Absent in snapshots of 0.10.0 or earlier. */
   readonly settings?: { readonly term: number; readonly values: ShopSettings };
 }
 

@@ -25,7 +25,7 @@ interface Setup {
   readonly schema?: string;
   readonly name?: string;
   readonly observer?: boolean;
-  /** Whether it neither reads nor writes the record, like release 0.10.0. */
+  /** Whether it neither reads nor writes the record, and so leaves tables like those of release 0.10.0. */
   readonly isOld?: boolean;
   /** Whether it has only jobs. With a hook, its startup waits for the database. */
   readonly hasOnlyJobs?: boolean;

@@ -48,7 +48,7 @@ export interface RequestInboxPorts {
 
 /**
  * Writes job requests in the application's transactions, and moves the committed ones into the `RequestLog`. Every
- * instance moves them, because the writer may die, and a leader of release 0.10.0 reads only that log.
+ * instance moves them, because the writer may die.
  */
 export class RequestInbox {
   /** Concurrent calls share it, so that they insert in the order in which they were made. */

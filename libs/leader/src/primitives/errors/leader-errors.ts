@@ -412,17 +412,9 @@ export class UnknownJobError extends LeaderError {
  * - `declared`: the job cannot be removed, because a running instance declares it.
  * - `backlogFull`: too many stored requests are waiting for a leader.
  * - `earlierRelease`: the leader's release does not support the request.
- * - `noSecret`: the leader runs release 0.10.0 with a guarded jobs page, and the group has no secret.
  */
 export type JobRefusal =
-  | 'paused'
-  | 'tooManyWaiting'
-  | 'tooManySchedules'
-  | 'needsId'
-  | 'declared'
-  | 'backlogFull'
-  | 'earlierRelease'
-  | 'noSecret';
+  'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'backlogFull' | 'earlierRelease';
 
 /** A `LeaderJobs` call cannot be carried out at present. `reason` gives the cause. Nothing was changed. HTTP 409. */
 export class JobRefusedError extends LeaderError {
@@ -445,8 +437,6 @@ export class JobRefusedError extends LeaderError {
       backlogFull:
         'cannot accept the request, because too many stored requests are waiting for a leader: start an instance that can lead',
       earlierRelease: 'has a leader whose release does not support this request: retry after the upgrade',
-      noSecret:
-        'has a leader that accepts no requests from other processes, because the jobs page has guards and the group has no secret: set LEADER_SECRET on all members',
     }[reason];
     super(`Job ${JSON.stringify(job)} ${why}. Nothing was changed.`, options);
   }

@@ -233,7 +233,7 @@ export class Catalog extends GroupMember<Run> {
     });
   }
 
-  /** Handles `POST /toys/deliveries`. */
+  /** Handles a delivery, which is a `POST /toys/corrections` with `add`. */
   async deliver(delivery: Delivery, key: string): Promise<CorrectionOutcome | Unavailable | Misdirected> {
     const { run, store, process } = this;
     if (store.isEarlier(process)) return { kind: 'unsupported', blocker: 'no such route' };

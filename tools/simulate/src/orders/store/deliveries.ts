@@ -19,7 +19,7 @@ export async function bookDeliveries(store: Store, shoppers: Shoppers): Promise<
     for (let isDecided = false; !isDecided;) {
       await new Promise<void>((resolve) => from.after(pauseMs, resolve));
       const { catalog } = store;
-      const call = { from, to: catalog.process, what: 'POST /toys/deliveries', deadlineMs };
+      const call = { from, to: catalog.process, what: 'POST /toys/corrections', deadlineMs };
       const outcome = await sendCall(store.network, {
         ...call,
         serve: () => catalog.deliver(delivery, `delivery-${priceCents}`),
