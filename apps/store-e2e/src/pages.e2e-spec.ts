@@ -77,8 +77,8 @@ const timeoutMs = 60_000;
   it('the shop places one order for a double click, and marks it as lost when its number is issued again', async () => {
     const page = await openPage();
     let sentCount = 0;
-    await page.route('**/orders?*', (route) => (sentCount++, route.fulfill({ json: { data: { order_number: 7 } } })));
-    await page.route('**/orders/7?*', (route) => route.fulfill({ json: { data: { name: 'fox', quantity: 1 } } }));
+    await page.route('**/orders', (route) => (sentCount++, route.fulfill({ json: { data: { order_number: 7 } } })));
+    await page.route('**/orders/7', (route) => route.fulfill({ json: { data: { name: 'fox', quantity: 1 } } }));
     await page.goto(sut.store.url);
     const shop = new ShopTab(page);
     const orders = page.locator('#orders li');
@@ -166,7 +166,7 @@ const timeoutMs = 60_000;
 
   it('the shop confirms and sends a checked box without a value as true, and other added inputs as text', async () => {
     const page = await openPage();
-    await page.route('**/orders?*', (route) => route.fulfill({ json: { data: { order_number: 7 } } }));
+    await page.route('**/orders', (route) => route.fulfill({ json: { data: { order_number: 7 } } }));
     await page.goto(sut.store.url);
     const buy = page.locator('[data-name="fox"] .buy');
     await buy.waitFor();
@@ -180,7 +180,7 @@ const timeoutMs = 60_000;
     const shop = new ShopTab(page);
     await buy.click();
     expect(await shop.confirmation()).toMatchObject({ Gift: 'Yes', Colour: 'on', Size: 'on', Age: '3' });
-    const [request] = await Promise.all([page.waitForRequest('**/orders?*'), shop.confirm()]);
+    const [request] = await Promise.all([page.waitForRequest('**/orders'), shop.confirm()]);
 
     expect(request.postDataJSON()).toEqual({
       name: 'fox',

@@ -126,7 +126,7 @@ export class ShopTab {
   /** Orders a toy through a proxy that loses the request or the response, and closes the dialog before the retry. */
   async orderAndLose(name: string, lost: 'request' | 'response'): Promise<void> {
     await this.page.route(
-      '**/orders?*',
+      '**/orders',
       async (route) => {
         if (lost === 'response') await route.fetch();
         await route.fulfill({ status: 502, headers: { 'retry-after': '30' } });

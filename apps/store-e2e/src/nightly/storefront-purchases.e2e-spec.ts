@@ -150,7 +150,7 @@ const problem = (name: string): object => ({ type: `urn:toystore:problem:${name}
       ['a proxy’s 404', (route) => route.fulfill({ status: 404, body: 'No backend' })],
       ['a proxy’s 200', (route) => route.fulfill({ json: { login: 'required' } })],
     ])('is retried under its key after %s, and is then not confirmed', async (_cause, respond) => {
-      await tab.page.route('**/orders?*', (route) => route.fetch().then(() => respond(route)));
+      await tab.page.route('**/orders', (route) => route.fetch().then(() => respond(route)));
 
       await tab.order('tux');
 
@@ -193,7 +193,7 @@ const problem = (name: string): object => ({ type: `urn:toystore:problem:${name}
 
     it('is placed by the page’s own retries while the leader is killed', async () => {
       await tab.page.route(
-        '**/orders?*',
+        '**/orders',
         (route) =>
           route
             .fetch()
@@ -293,9 +293,7 @@ const problem = (name: string): object => ({ type: `urn:toystore:problem:${name}
 
     it('stays unconfirmed after the store’s 400 for a retry', async () => {
       await tab.orderAndLose('tux', 'response');
-      await tab.page.route('**/orders?*', (route) =>
-        route.fulfill({ status: 400, json: problem('validation-failed') }),
-      );
+      await tab.page.route('**/orders', (route) => route.fulfill({ status: 400, json: problem('validation-failed') }));
 
       await placeAgain();
 
@@ -334,7 +332,7 @@ const problem = (name: string): object => ({ type: `urn:toystore:problem:${name}
   ])(
     'of %s has its outcome in "Your orders" if its dialog was closed, and not in the next dialog',
     async (quantity, row) => {
-      const held = new Promise<Route>((resolve) => void tab.page.route('**/orders?*', resolve));
+      const held = new Promise<Route>((resolve) => void tab.page.route('**/orders', resolve));
       await tab.page.getByLabel('Quantity of tux').fill(quantity);
       await tab.order('tux');
       const route = await held;

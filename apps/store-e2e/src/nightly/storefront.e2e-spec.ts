@@ -76,7 +76,7 @@ const lastToy = 'Éléphant <b>(rosé)';
     await shop.purchase('tux');
     await listed(2);
     const before = await orders();
-    const foxLookup = `**/orders/${before[1]?.split(' ').at(-1)}?*`;
+    const foxLookup = `**/orders/${before[1]?.split(' ').at(-1)}`;
 
     for (const status of [503, 404]) {
       let lookups = 0;
@@ -149,7 +149,7 @@ const lastToy = 'Éléphant <b>(rosé)';
       const order = { name: 'tux', quantity: 1 };
       const storeTag = await page.locator('html').getAttribute('data-store-tag');
       const receipt = { purchase: { ...order, key: 'k' }, orderNumber: 7, storeTag, placedAtMs: 1e12, time: saved };
-      await page.route('**/orders/7?*', (route) => route.fulfill({ json: { data: { ...order, number: 7, time } } }));
+      await page.route('**/orders/7', (route) => route.fulfill({ json: { data: { ...order, number: 7, time } } }));
       await page.evaluate(`localStorage['receipt / k'] = ${JSON.stringify(JSON.stringify(receipt))}`);
 
       await page.reload();
@@ -202,7 +202,7 @@ const lastToy = 'Éléphant <b>(rosé)';
     it('recovers a purchase from the last page that was in flight during a reload, and places it once', async () => {
       await page.setViewportSize(phone);
       let isPlaced = false;
-      await page.route('**/orders?*', async (route) =>
+      await page.route('**/orders', async (route) =>
         isPlaced ? route.continue() : (isPlaced = (await route.fetch()).ok()),
       );
       await page.getByRole('searchbox').pressSequentially('elephant <b>(ROSE');

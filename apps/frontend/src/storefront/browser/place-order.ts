@@ -21,7 +21,7 @@ export async function placeOrder({ key, offer, ...order }: Purchase, currency: s
   // already placed, and otherwise rejects the key for good.
   const maxCost = offer?.currency === currency ? totalOf(offer, order.quantity) : 0;
   const response = await send(
-    'orders?include=cost,time',
+    'orders',
     {
       method: 'POST',
       headers: { 'content-type': 'application/json', 'idempotency-key': key, 'max-cost': maxCost.toFixed(2) },

@@ -73,7 +73,7 @@ export async function fetchStoreTag(): Promise<string | undefined> {
 }
 
 export async function findOrder(number: string): Promise<LookupResult> {
-  const response = await send(`orders/${encodeURIComponent(number)}?include=cost,time`, {}, orderTimeoutMs);
+  const response = await send(`orders/${encodeURIComponent(number)}`, {}, orderTimeoutMs);
   // A proxy may respond with a 404 of its own while the store is down.
   if (response?.status === 404 && (await jsonOf<Partial<ProblemDetails>>(response))?.type?.endsWith('order-not-found'))
     return { kind: 'absent' };
