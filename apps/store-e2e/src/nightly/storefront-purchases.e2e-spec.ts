@@ -365,7 +365,7 @@ const problem = (name: string): object => ({ type: `urn:toystore:problem:${name}
 
         await tab.card('tux').locator('.toy-price', { hasText: '$9.99' }).waitFor();
         await tab.confirm();
-        await tab.outcome('no price in the currency that the store uses now. Nothing was ordered.');
+        await tab.outcome('The store’s currency has changed. Nothing was ordered.');
         await tab.button('Review the new total').press('Enter');
         await tab.dialog.getByText('$9.99').waitFor();
         await tab.confirm();
@@ -405,7 +405,7 @@ const problem = (name: string): object => ({ type: `urn:toystore:problem:${name}
 
     it.each([
       ['response', '1 × tux for €46.99', 1],
-      ['request', 'no price in the currency that the store uses now', 0],
+      ['request', 'The store’s currency has changed', 0],
     ] as const)('is only looked up, after a lost %s in the old currency', async (lost, outcome, count) => {
       await tab.orderAndLose('tux', lost);
       await reportCurrency('GBP');

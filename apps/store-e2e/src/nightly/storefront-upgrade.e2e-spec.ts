@@ -102,7 +102,7 @@ const scripts = 'dist/browser/storefront/browser';
 
   it.each([
     ['response', 'is placed: 1 × tux for 9.99.', 1],
-    ['request', 'The order has no price', 0],
+    ['request', 'The order has no recorded price', 0],
   ] as const)(
     'only looks up a purchase that 0.10.0 stored without a price, after a lost %s',
     async (lost, outcome, count) => {

@@ -103,7 +103,7 @@ export class ConfirmationDialog {
   private stepAfter(outcome: Outcome, confirmation: Confirmation, signal: AbortSignal): NextStep | undefined {
     if (outcome.kind === 'not_sent' || (outcome.kind === 'unconfirmed' && maySendAgain(outcome)))
       return { label: 'Try again', take: () => this.submit({ ...confirmation, known: outcome }, signal) };
-    if (outcome.kind === 'rejected' && (outcome.reason === 'price_too_high' || outcome.reason === 'other_currency'))
+    if (outcome.kind === 'rejected' && outcome.reason !== 'insufficient_stock' && outcome.reason !== 'unknown_product')
       return this.repricing(confirmation, signal);
     return undefined;
   }

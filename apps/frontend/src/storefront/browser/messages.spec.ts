@@ -7,7 +7,7 @@ const purchase = { key: 'k', name: 'tux', quantity: 3, offer: { price: 359.3, cu
 describe('the storefront’s order confirmation', () => {
   it.each([
     [1_077.9, 'Order 7 is placed: 3 × tux for $1,077.90.'],
-    [0, 'Order 7 is placed: 3 × tux for $0.00.'],
+    [0, 'Order 7 is placed: 3 × tux for $0.00. The price had fallen.'],
     [undefined, 'Order 7 is placed: 3 × tux.'],
   ])('includes the cost of the order only if it is known (cost %s: "%s")', (cost, text) => {
     expect(outcomeNotice(purchase, { kind: 'placed', orderNumber: 7, cost }).text).toBe(text);

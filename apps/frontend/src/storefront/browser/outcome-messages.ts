@@ -1,14 +1,15 @@
 import type { Pending } from './checkout.js';
 import { describeOrder, type Notice, timeFormat } from './messages.js';
 import { maySendAgain, type OpenPurchase } from './open-purchases.js';
-import type { Outcome, Purchase, Rejected } from './purchase.js';
+import { type Outcome, type Purchase, type Rejected, totalOf } from './purchase.js';
 
 /** These claim nothing about the present stock or price, because a retry receives the rejection of an earlier attempt. */
 const rejections: Readonly<Record<Rejected['reason'], string>> = {
   insufficient_stock: 'There was not enough in stock.',
   unknown_product: 'The store no longer had this toy.',
   price_too_high: 'The price had changed when the order arrived.',
-  other_currency: 'The order has no price in the currency that the store uses now.',
+  other_currency: 'The store’s currency has changed.',
+  no_price: 'The order has no recorded price.',
 };
 
 const unconfirmed = 'Your order is not confirmed. It may or may not have been placed.';
@@ -16,11 +17,14 @@ const unconfirmed = 'Your order is not confirmed. It may or may not have been pl
 /** It omits the note, which the dialog shows above it, so that it fits on a phone's screen. */
 export function outcomeNotice({ name, quantity, offer }: Purchase, outcome: Outcome): Notice {
   switch (outcome.kind) {
-    case 'placed':
+    case 'placed': {
+      const order = describeOrder({ name, quantity }, outcome.cost, offer?.currency);
+      const isCheaper = offer !== undefined && (outcome.cost ?? Infinity) < totalOf(offer, quantity);
       return {
         tone: 'good',
-        text: `Order ${outcome.orderNumber} is placed: ${describeOrder({ name, quantity }, outcome.cost, offer?.currency)}.`,
+        text: `Order ${outcome.orderNumber} is placed: ${order}.${isCheaper ? ' The price had fallen.' : ''}`,
       };
+    }
     case 'rejected':
       return { tone: 'bad', text: `${rejections[outcome.reason]} Nothing was ordered.` };
     case 'invalid':

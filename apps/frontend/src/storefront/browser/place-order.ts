@@ -38,7 +38,10 @@ export async function placeOrder({ key, offer, ...order }: Purchase, currency: s
   if (type === `${problemPrefix}insufficient-stock`) return { kind: 'rejected', reason: 'insufficient_stock' };
   if (type === `${problemPrefix}unknown-product`) return { kind: 'rejected', reason: 'unknown_product' };
   if (type === `${problemPrefix}price-too-high`)
-    return { kind: 'rejected', reason: offer?.currency === currency ? 'price_too_high' : 'other_currency' };
+    return {
+      kind: 'rejected',
+      reason: !offer ? 'no_price' : offer.currency === currency ? 'price_too_high' : 'other_currency',
+    };
   if (response.status === 400 && type.startsWith(problemPrefix)) return { kind: 'invalid', detail: body?.detail ?? '' };
   const seconds = Number(response.headers.get('retry-after'));
   return seconds > 0

@@ -44,7 +44,7 @@ export interface Placed {
 /** A rejection that the store has recorded under the key, so that it holds for every attempt. */
 export interface Rejected {
   readonly kind: 'rejected';
-  readonly reason: 'insufficient_stock' | 'unknown_product' | 'price_too_high' | 'other_currency';
+  readonly reason: 'insufficient_stock' | 'unknown_product' | 'price_too_high' | 'other_currency' | 'no_price';
 }
 
 /** The store's 400 for one request. It precedes the lookup of the key, so it says nothing about other attempts. */
