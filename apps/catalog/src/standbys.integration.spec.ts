@@ -25,16 +25,14 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'stand-bys-'));
   network = new InMemoryNetwork(new SystemClock());
   catalogs = new Map();
-  await Promise.all(
-    ids.map(async (id) => {
-      await mkdir(join(folder, id));
-      await writeFile(join(folder, id, 'toys.csv'), 'name,quantity,price\ntux,10,25.99\n');
-      const store = new MemoryLogStore({ name: id });
-      const member = { id, ids, network };
-      const env = id === 'catalog' ? { CURRENCY: 'EUR' } : { CURRENCY: '' };
-      catalogs.set(id, await CatalogApp.start({ store, folder: join(folder, id), leaseMs, member, env }));
-    }),
-  );
+  for (const id of ids) {
+    await mkdir(join(folder, id));
+    await writeFile(join(folder, id, 'toys.csv'), 'name,quantity,price\ntux,10,25.99\n');
+    const store = new MemoryLogStore({ name: id });
+    const member = { id, ids, network };
+    const env = id === 'catalog' ? { CURRENCY: 'EUR' } : { CURRENCY: '' };
+    catalogs.set(id, await CatalogApp.start({ store, folder: join(folder, id), leaseMs, member, env }));
+  }
 }, waitTimeoutMs);
 
 afterEach(async () => {

@@ -139,6 +139,8 @@ it.each([
 it('the frontend boots on a plain FastifyAdapter with only its config overridden, and reads via HttpService', async () => {
   const stock = { name: 'tux', priceCents: 2599, quantity: 3, epoch: 1, sequence: 1 };
   const peer = new LoopbackPeer(async () => ({ kind: 'answer', status: 200, json: stock }));
+  await using opened = new AsyncDisposableStack();
+  opened.defer(() => peer.stop());
   const url = await peer.start();
   const module = await Test.createTestingModule({ imports: [AppModule] })
     .overrideProvider(frontendConfig.KEY)
@@ -160,7 +162,6 @@ it('the frontend boots on a plain FastifyAdapter with only its config overridden
   await application.init();
 
   const reply = await application.inject('/products/tux');
-  await peer.stop();
 
   expect(reply.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 3 } });
   expect(called).toEqual([`${url}/products/tux`]);

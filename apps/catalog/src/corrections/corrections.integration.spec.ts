@@ -29,7 +29,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await catalog.stop();
+  await catalog?.stop();
   await rm(folder, { recursive: true });
 });
 

@@ -41,7 +41,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await catalog.stop();
+  await catalog?.stop();
   await rm(folder, { recursive: true });
 });
 

@@ -66,13 +66,11 @@ export class CatalogApp {
       .useModule(replicationInMemory(options))
       .compile();
     const app = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('internal'), { logger: false });
+    await using onFailure = new AsyncDisposableStack();
+    onFailure.defer(() => app.close());
     await app.init();
-    try {
-      if (options.member === undefined) await app.get(CatalogOpening).opened;
-    } catch (error) {
-      await app.close();
-      throw error;
-    }
+    if (member === undefined) await app.get(CatalogOpening).opened;
+    onFailure.move();
     return new CatalogApp(app);
   }
 

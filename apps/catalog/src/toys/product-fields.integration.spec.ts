@@ -42,7 +42,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await catalog.stop();
+  await catalog?.stop();
   await rm(folder, { recursive: true });
 });
 

@@ -17,8 +17,8 @@ let shop: NestFastifyApplication;
 let internal: NestFastifyApplication;
 
 afterEach(async () => {
-  await internal.close();
-  await shop.close();
+  await internal?.close();
+  await shop?.close();
 });
 
 function feature(cacheModule: DynamicModule, interceptor: Type, isBoundGlobally: boolean) {
@@ -57,6 +57,7 @@ describe.each([
     shop = await publicApp({ catalog, builder: Test.createTestingModule({ imports }) });
     internal = await NestFactory.create(InternalModule.alongside(shop), new ServiceAdapter('internal'), {
       logger: false,
+      abortOnError: false,
     });
     await internal.listen(0, '127.0.0.1');
     const cache = shop.get<CoherentCache>(PRODUCT_CACHE);

@@ -33,14 +33,14 @@ async function start(level: LogLevel): Promise<void> {
   internal = await NestFactory.create<NestFastifyApplication>(
     InternalModule.alongside(shop),
     new ServiceAdapter('internal'),
-    { logger: false },
+    { logger: false, abortOnError: false },
   );
   await internal.useGlobalGuards(probe.guard).useGlobalInterceptors(probe.interceptor).listen(0, '127.0.0.1');
 }
 
 afterEach(async () => {
-  await internal.close();
-  await shop.close();
+  await internal?.close();
+  await shop?.close();
 });
 
 function signed(path: string, { receiver = 'frontend-test', ...signer }: { receiver?: string; secret?: string } = {}) {

@@ -22,13 +22,14 @@ beforeAll(async () => {
   holdLease(cache, { epoch: catalog.epoch });
   internal = await NestFactory.create(InternalModule.alongside(application), new ServiceAdapter('internal'), {
     logger: false,
+    abortOnError: false,
   });
   await internal.init();
 });
 
 afterAll(async () => {
-  await application.close();
-  await internal.close();
+  await application?.close();
+  await internal?.close();
 });
 
 describe('a toy whose name has special characters', () => {

@@ -25,7 +25,7 @@ beforeAll(async () => {
   for (const name of ['tux', 'ball%2F']) await get(warm, `GET /products/${name} HTTP/1.1`, ['Host: a']);
 });
 
-afterAll(() => Promise.all([warm.close(), cold.close()]));
+afterAll(() => Promise.all([warm?.close(), cold?.close()]));
 
 /** These headers may differ, because they describe how and when the response was produced. */
 const cacheHeaders = new Set(['date', 'age', 'cache-status']);

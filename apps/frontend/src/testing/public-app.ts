@@ -129,11 +129,14 @@ export async function publicApp({
     .useValue(page('Toy Store'))
     .compile();
   const application = module.createNestApplication<NestFastifyApplication>(adapter, { logger });
+  await using onFailure = new AsyncDisposableStack();
+  onFailure.defer(() => application.close());
   await compressLists(application);
   application.get(ApiDocument).attach(application);
   configure?.(application);
   await application.init();
   await application.getHttpAdapter().getInstance().ready();
+  onFailure.move();
   return application;
 }
 

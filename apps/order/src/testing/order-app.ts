@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -24,6 +24,7 @@ export class OrderApp {
   private constructor(
     readonly app: NestFastifyApplication,
     private readonly folder: string,
+    private readonly opened: AsyncDisposableStack,
   ) {}
 
   static async start(
@@ -31,7 +32,8 @@ export class OrderApp {
     admission: Partial<AdmissionOptions> = {},
     builder: TestingModuleBuilder = Test.createTestingModule({ imports: [AppModule] }),
   ): Promise<OrderApp> {
-    const folder = await mkdtemp(join(tmpdir(), 'order-app-'));
+    await using opened = new AsyncDisposableStack();
+    const { path: folder } = opened.use(await mkdtempDisposable(join(tmpdir(), 'order-app-')));
     const limits: OrderLimits = {
       catalogCalls: { ...catalogCallOptionsDefault, retry: { firstMs: 1, maxMs: 5 } },
       admission: { ...admissionOptionsDefault, ...admission },
@@ -45,10 +47,11 @@ export class OrderApp {
       .useValue(limits)
       .compile();
     const app = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('internal'), { logger: false });
+    opened.defer(() => app.close());
     await app.init();
     const leadership = app.get(Leadership);
     await until('the replica serves as leader', () => leadership.sales?.isOpen === true);
-    return new OrderApp(app, folder);
+    return new OrderApp(app, folder, opened.move());
   }
 
   get ordersCsvPath(): string {
@@ -64,8 +67,7 @@ export class OrderApp {
     return parsedResponse(await injectSigned(this.app, { method: 'GET', url, headers }));
   }
 
-  async stop(): Promise<void> {
-    await this.app.close();
-    await rm(this.folder, { recursive: true });
+  stop(): Promise<void> {
+    return this.opened.disposeAsync();
   }
 }

@@ -155,6 +155,13 @@ describe('the recipe for a route that shows toys [needs a POSIX shell]', () => {
     expect(await run('nx test frontend related')).toEqual({ status: 1, output: expect.stringContaining(reason) });
   });
 
+  it('ends nx test with a failure if a broken injection stops the tests of AppModule', async () => {
+    write(moduleFile, brokenModule());
+    const output = expect.stringContaining("Nest can't resolve dependencies");
+
+    expect(await run('nx test frontend app.module')).toEqual({ status: 1, output });
+  });
+
   it('is served once a broken injection is fixed, and shows the stock after each sale', async () => {
     write(moduleFile, recipe('related-module').replace('[ProductsModule]', '[]'));
     const serve = start('nx run-many -t serve -p frontend,order,catalog');
