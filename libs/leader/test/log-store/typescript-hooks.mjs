@@ -7,7 +7,7 @@ import { transformSync } from '@swc/core';
 
 const options = {
   jsc: {
-    target: 'es2022',
+    target: 'esnext',
     parser: { syntax: 'typescript', decorators: true },
     transform: { legacyDecorator: true, decoratorMetadata: true },
   },
