@@ -16,9 +16,9 @@ const pauseMs = 100;
  */
 @Injectable()
 export class OrdersProjection implements OnApplicationBootstrap, OnApplicationShutdown {
-  private onMatch: () => void = () => undefined;
+  private readonly firstMatch = Promise.withResolvers<void>();
   /** Resolves when the file first has exactly the ledger's orders, and thus none of another store. */
-  readonly matchesLedger: Promise<void> = new Promise((resolve) => (this.onMatch = resolve));
+  readonly matchesLedger: Promise<void> = this.firstMatch.promise;
   private readonly logger = new Logger(OrdersProjection.name);
   private readonly csv: CsvCopy;
   private readonly writer: OrdersCsvWriter;
@@ -79,7 +79,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     if (this.machine.ledger.orderCount < this.ordersAwaited) return this.pauseFor(pauseMs);
     try {
       await this.writer.catchUp();
-      if (this.writer.isVerified) this.onMatch();
+      if (this.writer.isVerified) this.firstMatch.resolve();
       if (this.isFailing) this.logger.log(`${path} can be written again and is complete.`);
       this.isFailing = false;
       this.pauseFor(pauseMs);

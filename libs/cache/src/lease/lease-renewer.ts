@@ -2,7 +2,6 @@ import { Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShut
 
 import { callInBackground } from '../integrations/opentelemetry.js';
 import type { HttpResponse, HttpCaller } from '../calls/http-caller.js';
-import type { Cancel } from '../calls/scheduler.js';
 import {
   beginSession,
   endSession,
@@ -231,11 +230,10 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   }
 
   private async pause(pauseMs: number): Promise<void> {
-    let cancel: Cancel = () => undefined;
-    await new Promise<void>((resolve) => {
-      this.wake = resolve;
-      cancel = this.store.scheduler.after(pauseMs, resolve);
-    });
+    const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
+    this.wake = wake;
+    const cancel = this.store.scheduler.after(pauseMs, wake);
+    await woken;
     this.wake = () => undefined;
     cancel();
   }

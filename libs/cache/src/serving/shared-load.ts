@@ -62,8 +62,8 @@ export async function waitForShared(
   const { runner, at, waitMs: loadWaitMs = 0 } = await start;
   if (runner === request) return waitForOwn(outcome, request);
   const waitMs = Math.max(config.slowLoadMs, loadWaitMs, request.waitMs ?? 0);
-  let leave = (): void => undefined;
-  const left = new Promise<void>((resolve) => waiters.add((leave = resolve)));
+  const { promise: left, resolve: leave } = Promise.withResolvers<void>();
+  waiters.add(leave);
   const cancel = scheduler.after(Math.max(0, Math.ceil(at + waitMs - scheduler.now())), leave);
   const first = await Promise.race([outcome, request.earlier ?? outcome, left]).finally(cancel);
   if (first !== undefined) return first;

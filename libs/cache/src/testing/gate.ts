@@ -19,11 +19,6 @@ export interface Gate<T> {
  * ```
  */
 export function createGate<T = void>(): Gate<T> {
-  let open: (value: T) => void = () => undefined;
-  let fail: (error: Error) => void = () => undefined;
-  const passed = new Promise<T>((resolve, reject) => {
-    open = resolve;
-    fail = reject;
-  });
-  return { passed, open, fail };
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  return { passed: promise, open: resolve, fail: reject };
 }

@@ -35,9 +35,9 @@ export class MemberProbe {
     if (this.pending !== undefined) return this.pending.reply;
     const sentAt = this.clock.now();
     const waitMs = this.wait.ms;
-    let resolve: (reply: MemberReply) => void;
+    const { promise, resolve } = Promise.withResolvers<MemberReply>();
     const own = {
-      reply: new Promise<MemberReply>((given) => (resolve = given)),
+      reply: promise,
       settle: (reply: MemberReply): void => {
         timer.cancel();
         this.pending = undefined;

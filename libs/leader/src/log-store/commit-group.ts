@@ -11,10 +11,11 @@ import type { BatchPlan } from './log-outline.js';
  * being written, so only the checksum remains to be computed when the disk becomes free.
  */
 export class CommitGroup {
-  readonly done: Promise<void>;
+  readonly #outcome = Promise.withResolvers<void>();
+  readonly done: Promise<void> = this.#outcome.promise;
+  readonly resolve: () => void = this.#outcome.resolve;
+  readonly reject: (error: Error) => void = this.#outcome.reject;
   readonly writer: ByteWriter;
-  resolve!: () => void;
-  reject!: (error: Error) => void;
   batches = 0;
   /** The newest snapshot in this group commit. */
   snapshot: Snapshot | undefined;
@@ -24,10 +25,6 @@ export class CommitGroup {
     this.writer = writer;
     writer.length = 0;
     writer.claim(frameHeaderBytes);
-    this.done = new Promise((resolve, reject) => {
-      this.resolve = resolve;
-      this.reject = reject;
-    });
   }
 
   get bytes(): number {

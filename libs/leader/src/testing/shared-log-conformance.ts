@@ -217,8 +217,8 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
   },
 
   'notifies its followers of new slots': async ({ first, second }) => {
-    let unfollow = (): void => undefined;
-    const woken = new Promise<void>((resolve) => (unfollow = second.follow(resolve)));
+    const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
+    const unfollow = second.follow(wake);
     // The first notifications may be sent before the subscription is active, so keep appending until one arrives.
     for (let slot = 1, isWoken = false; !isWoken; slot++) {
       await first.append(slot, slot === 1 ? genesis.id : `s${slot - 1}`, `s${slot}`, bytes('x'));

@@ -57,14 +57,10 @@ export class Readiness {
 }
 
 async function run(check: ReadinessCheck): Promise<ReadinessResult> {
-  let timer: NodeJS.Timeout | undefined;
+  const { promise: late, resolve } = Promise.withResolvers<ReadinessResult>();
+  const reason = `no response within ${checkTimeoutMs} ms`;
+  const timer = setTimeout(() => resolve({ ready: false, reason }), checkTimeoutMs);
   try {
-    const late = new Promise<ReadinessResult>((resolve) => {
-      timer = setTimeout(
-        () => resolve({ ready: false, reason: `no response within ${checkTimeoutMs} ms` }),
-        checkTimeoutMs,
-      );
-    });
     return await Promise.race([check(), late]);
   } catch (error) {
     return { ready: false, reason: error instanceof Error ? error.message : String(error) };

@@ -6,10 +6,8 @@ import type { ShutdownStep } from '../module/before-shutdown.js';
  * remaining steps still run. Resolves to true if the step succeeded in time.
  */
 export async function runStep({ name, run }: ShutdownStep, timeoutMs: number, logger: JsonLogger): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(new Error(`did not finish within ${Math.round(timeoutMs)} ms`)), timeoutMs);
-  });
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => reject(new Error(`did not finish within ${Math.round(timeoutMs)} ms`)), timeoutMs);
   try {
     await Promise.race([Promise.resolve().then(run), late]);
     return true;

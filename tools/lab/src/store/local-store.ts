@@ -45,9 +45,9 @@ export class LocalStore extends RunningStore {
   private readonly network: FaultNetwork | undefined;
   private readonly armed: ArmedFaults;
   private readonly release: () => Promise<void>;
+  private readonly end = Promise.withResolvers<void>();
   /** Resolves when the toy store has been stopped, regardless of who stopped it. */
-  readonly stopped: Promise<void>;
-  private resolveStopped: () => void = () => undefined;
+  readonly stopped: Promise<void> = this.end.promise;
   private stopping: Promise<void> | undefined;
 
   constructor(options: {
@@ -72,9 +72,6 @@ export class LocalStore extends RunningStore {
       ...replicaPorts(this.supervisor, this.peers, (acknowledged) =>
         this.verify({ acknowledged, allowUnchecked: true }),
       ),
-    });
-    this.stopped = new Promise((resolve) => {
-      this.resolveStopped = resolve;
     });
   }
 
@@ -315,7 +312,7 @@ export class LocalStore extends RunningStore {
       await this.peers.close();
       await this.release();
     } finally {
-      this.resolveStopped();
+      this.end.resolve();
     }
   }
 

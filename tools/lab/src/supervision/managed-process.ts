@@ -222,10 +222,8 @@ function fileOf(entry: string): string {
 
 /** Returns whether `promise` settled within `limitMs`. The timer is always cleared. */
 export async function settledWithin(promise: Promise<unknown>, limitMs: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<boolean>((resolve) => {
-    timer = setTimeout(() => resolve(false), limitMs);
-  });
+  const { promise: late, resolve } = Promise.withResolvers<boolean>();
+  const timer = setTimeout(() => resolve(false), limitMs);
   try {
     return await Promise.race([promise.then(() => true), late]);
   } finally {

@@ -20,12 +20,10 @@ import { StoredSettings } from './stored-settings.js';
 @Injectable()
 export class CatalogOpening {
   private readonly logger = new Logger(CatalogOpening.name);
-  private settle!: { readonly resolve: () => void; readonly reject: (error: unknown) => void };
+  private readonly opening = Promise.withResolvers<void>();
 
   /** Resolves when the catalog can serve. Rejects with an `InitialStockError` if the initial stock is unusable. */
-  readonly opened = new Promise<void>((resolve, reject) => {
-    this.settle = { resolve, reject };
-  });
+  readonly opened: Promise<void> = this.opening.promise;
 
   constructor(
     private readonly machine: StockStateMachine,
@@ -63,7 +61,7 @@ export class CatalogOpening {
       if (products) await this.log.propose({ kind: 'load', products }, { needs: versionNeededByProducts(products) });
     } catch (error) {
       if (!(error instanceof InitialStockError)) throw error;
-      this.settle.reject(error);
+      this.opening.reject(error);
       return;
     }
     await this.publisher.openRecorded(term, this.leases, { signal, ...(isFirstStart && { unrecordedMs: 0 }) });
@@ -73,6 +71,6 @@ export class CatalogOpening {
     this.logger.log(`The catalog is open in epoch ${term} with ${this.machine.ledger.list().length} products.`);
     if (!this.settings.effective.isRestocking)
       this.logger.log('Restocking is off: sold-out toys stay sold out. To turn it on, set RESTOCK=on.');
-    this.settle.resolve();
+    this.opening.resolve();
   }
 }

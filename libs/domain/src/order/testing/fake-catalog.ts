@@ -82,10 +82,7 @@ export class FakeCatalog {
 
   /** Blocks every call until the returned function is called. */
   holdCalls(): () => void {
-    let release: () => void = () => undefined;
-    const held = new Promise<void>((resolve) => {
-      release = resolve;
-    });
+    const { promise: held, resolve: release } = Promise.withResolvers<void>();
     this.at = async (): Promise<CatalogFault> => {
       await held;
       return 'go on';

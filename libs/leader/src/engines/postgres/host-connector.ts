@@ -40,11 +40,10 @@ export class HostConnector {
       attempt: new ConnectionAttempt(this.options, this.host),
       expiry: setTimeout(() => this.forgetFirst(), keptMsMax).unref(),
     });
-    let timer: NodeJS.Timeout | undefined;
-    const winner = await new Promise<ConnectionAttempt | undefined>((resolve) => {
-      timer = setTimeout(() => resolve(undefined), this.timeout.ms);
-      for (const attempt of [first, second]) void attempt?.settled.then(() => resolve(attempt));
-    });
+    const { promise: decided, resolve: decide } = Promise.withResolvers<ConnectionAttempt | undefined>();
+    const timer = setTimeout(() => decide(undefined), this.timeout.ms);
+    for (const attempt of [first, second]) void attempt?.settled.then(() => decide(attempt));
+    const winner = await decided;
     clearTimeout(timer);
     if (winner !== second) second?.abort();
     if (winner === undefined) {

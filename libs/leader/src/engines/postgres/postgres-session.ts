@@ -166,10 +166,8 @@ export class PostgresSession implements Queries {
   /** Keeps the connection if the server only rejected a statement, because a full server would not accept a new one. */
   private async send<Result>(response: Promise<Result>, kind: TripKind = 'read'): Promise<Result> {
     const timeoutMs = Math.max(this.timeoutMsMin, this.timeouts.msFor(kind));
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(this.expire(kind, timeoutMs)), timeoutMs);
-    });
+    const { promise: timeout, reject } = Promise.withResolvers<never>();
+    const timer = setTimeout(() => reject(this.expire(kind, timeoutMs)), timeoutMs);
     try {
       return await Promise.race([response, timeout]);
     } catch (error) {

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import type { Clock, Timer } from '../../primitives/clock.js';
+import type { Clock } from '../../primitives/clock.js';
 import type { FitnessCheck } from './fitness.js';
 
 /** The maximum number of concurrent calls of a `@FitToLead` method, including timed-out calls that still run. */
@@ -50,12 +50,10 @@ export class FitnessCheckRunner {
   private begin(): Promise<UnfitReason | undefined> {
     const { name, run } = this.check;
     const { clock, timeoutMs } = this.settings;
-    let timer: Timer | undefined;
-    const late = new Promise<UnfitReason>((resolve) => {
-      timer = clock.setTimer(clock.now() + timeoutMs, () =>
-        resolve({ summary: `${name} did not return within ${timeoutMs} ms` }),
-      );
-    });
+    const { promise: late, resolve } = Promise.withResolvers<UnfitReason>();
+    const timer = clock.setTimer(clock.now() + timeoutMs, () =>
+      resolve({ summary: `${name} did not return within ${timeoutMs} ms` }),
+    );
     this.inFlight++;
     const settled = Promise.resolve()
       .then(run)
@@ -64,7 +62,7 @@ export class FitnessCheckRunner {
         (error: unknown) => ({ summary: `${name} failed`, error: reasonOf(error) }),
       )
       .finally(() => this.inFlight--);
-    return Promise.race([settled, late]).finally(() => timer?.cancel());
+    return Promise.race([settled, late]).finally(() => timer.cancel());
   }
 }
 

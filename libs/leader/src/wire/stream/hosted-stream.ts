@@ -46,7 +46,7 @@ export class HostedStream {
   private readonly socket: Duplex;
   private readonly open = new Set<number>();
   private readonly unproven: NodeJS.Timeout;
-  private readonly ended: Promise<void>;
+  private readonly ended = Promise.withResolvers<void>();
   private isPaused = false;
 
   constructor(
@@ -57,8 +57,6 @@ export class HostedStream {
   ) {
     this.socket = socket;
     this.unproven = setTimeout(() => socket.destroy(), proofTimeoutMs);
-    let end: () => void;
-    this.ended = new Promise((resolve) => (end = resolve));
     this.stream = new FramedStream({
       socket,
       early,
@@ -75,7 +73,7 @@ export class HostedStream {
         clearTimeout(this.unproven);
         this.open.clear();
         onClosed();
-        end();
+        this.ended.resolve();
       },
     });
     socket.on('drain', () => this.readOrWait());
@@ -88,7 +86,7 @@ export class HostedStream {
    */
   leave(): Promise<void> {
     this.stream.send('leaving', 0);
-    return this.ended;
+    return this.ended.promise;
   }
 
   destroy(): void {

@@ -51,8 +51,7 @@ export class PostedCalls {
       const { role, term } = group.election.state();
       return { kind: 'absent', leadsIn: role === 'leader' ? term : undefined };
     }
-    let respond: Respond = () => undefined;
-    const response = new Promise<ServiceResponse>((resolve) => (respond = resolve));
+    const { promise: response, resolve: respond } = Promise.withResolvers<ServiceResponse>();
     const held = setTimeout(() => respond({ kind: 'pending' }), heldMsMax).unref();
     this.open.set(response, respond);
     service.serve({
