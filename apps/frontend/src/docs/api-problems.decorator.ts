@@ -4,11 +4,7 @@ import { type ProblemCode, ProblemDetails, problemTypes, problemTypeUri } from '
 
 /** Documents the error responses of a route. Each status gets one response, which lists its possible problem types. */
 export function ApiProblems(...codes: readonly ProblemCode[]): MethodDecorator & ClassDecorator {
-  const byStatus = new Map<number, ProblemCode[]>();
-  for (const code of codes) {
-    const { status } = problemTypes[code];
-    byStatus.set(status, [...(byStatus.get(status) ?? []), code]);
-  }
+  const byStatus = Map.groupBy(codes, (code) => problemTypes[code].status);
   const responses = [...byStatus].map(([status, sameStatus]) =>
     ApiResponse({
       status,

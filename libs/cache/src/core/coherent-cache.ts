@@ -529,8 +529,6 @@ function detachFlight<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean {
   if (flight === undefined) return false;
   flight.fate = 'detached';
   cache.flights.delete(key);
-  const detached = cache.detachedFlights.get(key);
-  if (detached === undefined) cache.detachedFlights.set(key, new Set([flight]));
-  else detached.add(flight);
+  cache.detachedFlights.getOrInsert(key, new Set()).add(flight);
   return true;
 }

@@ -37,7 +37,7 @@ export class MetricGroup {
   addLabelled(name: string, help: string, labelNames: readonly string[], read: Source): void {
     const { registry, labels } = this;
     if (registry === false) return;
-    const sources = sourcesFor(registry, name);
+    const sources = sourcesOf.getOrInsert(registry, new Map()).getOrInsert(name, new Set());
     if (registry.getSingleMetric(name) === undefined)
       createMetric({ name, help, labelNames: [...Object.keys(labels), ...labelNames], registers: [registry] }, sources);
     const source: Source = () => read().map((sample) => ({ ...sample, labels: { ...labels, ...sample.labels } }));
@@ -49,14 +49,6 @@ export class MetricGroup {
   onApplicationShutdown(): void {
     for (const remove of this.removals) remove();
   }
-}
-
-function sourcesFor(registry: Registry, name: string): Set<Source> {
-  let byName = sourcesOf.get(registry);
-  if (byName === undefined) sourcesOf.set(registry, (byName = new Map()));
-  let sources = byName.get(name);
-  if (sources === undefined) byName.set(name, (sources = new Set()));
-  return sources;
 }
 
 function createMetric(

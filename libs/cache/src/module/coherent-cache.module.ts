@@ -82,12 +82,9 @@ export class CoherentCacheModule implements NestModule {
   static forRoot(options: GivenOptions & { readonly isGlobal?: boolean }): DynamicModule {
     // A JavaScript program that passes nothing must also reach the error about the mode.
     const given: typeof options = isDeepStrictEqual(options, oneProcess) ? oneProcess : (options ?? {});
-    let module = modules.get(given);
-    if (module === undefined) {
-      module = CoherentCacheModule.forRootAsync({ useFactory: () => given, isGlobal: given.isGlobal ?? false });
-      modules.set(given, module);
-    }
-    return module;
+    return modules.getOrInsertComputed(given, () =>
+      CoherentCacheModule.forRootAsync({ useFactory: () => given, isGlobal: given.isGlobal ?? false }),
+    );
   }
 
   /**

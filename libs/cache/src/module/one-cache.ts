@@ -35,7 +35,7 @@ export function rejectSecondCache(application: object, { name, subscription }: C
     subscription === undefined
       ? `the application's own data (name ${name})`
       : `${subscription.origin.url} (subscriberId ${subscription.subscriberId})`;
-  const known = caches.get(application) ?? new Set();
+  const known = caches.getOrInsert(application, new Set());
   if (known.has(of)) throw new SecondCacheError(of);
-  caches.set(application, known.add(of));
+  known.add(of);
 }

@@ -56,7 +56,7 @@ export class Catalog {
   constructor(readonly facts: CatalogFacts) {
     for (const relation of facts.relations) {
       this.byId.set(relation.id, relation);
-      for (const name of [relation.name, qualifiedName(relation)]) append(this.byName, name, relation);
+      for (const name of [relation.name, qualifiedName(relation)]) this.byName.getOrInsert(name, []).push(relation);
     }
     this.findFamilies();
     this.opaqueCalls = new Set(facts.opaqueCalls);
@@ -172,8 +172,8 @@ export class Catalog {
     const relatives = new Map<string, string[]>();
     for (const { id, parents } of this.facts.relations)
       for (const parent of parents) {
-        append(relatives, id, parent);
-        append(relatives, parent, id);
+        relatives.getOrInsert(id, []).push(parent);
+        relatives.getOrInsert(parent, []).push(id);
       }
     for (const relation of this.facts.relations) {
       if (this.families.has(relation.id)) continue;
@@ -236,10 +236,4 @@ function clockBlockers(calls: readonly string[]): CachingBlocker[] {
 function unknownBlocker(name: string): CachingBlocker {
   const because = `it reads ${name}, which is a system or temporary relation, or was created less than a second ago. ${declareTables}`;
   return { reason: 'unanalysed', because };
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
 }

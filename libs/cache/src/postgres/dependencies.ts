@@ -99,7 +99,7 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: F
   const unread = [...load.tablesOfRoute].filter((table) => !tables.has(table));
   const ofRoute = catalog.resolveNames(unread, load.ignored);
   add({ ...ofRoute, blockers: ofRoute.blockers.filter(lacksTrigger) }, load.since);
-  if (load.tablesOfRoute.has(anyTable)) tables.set(anyTable, tables.get(anyTable) ?? load.since);
+  if (load.tablesOfRoute.has(anyTable)) tables.getOrInsert(anyTable, load.since);
   if (load.mayMissStatements) isTracked = false;
   if ((load.declared === undefined && !isTracked) || load.isScopeUncertain) {
     const all = catalog.resolveNames(catalog.wanted, load.ignored);

@@ -41,8 +41,7 @@ export class RouteReports {
   loaded(key: CacheKey, route: string, tables: readonly string[], blocker: CachingBlocker | undefined): RouteReport {
     const report = this.reportOf(route);
     this.lastLoads.set(baseOf(key), { report, tables, blocker });
-    if (blocker === undefined)
-      for (const table of tables) report.invalidations.set(table, report.invalidations.get(table) ?? 0);
+    if (blocker === undefined) for (const table of tables) report.invalidations.getOrInsert(table, 0);
     // An outage or a restart is not a fault of the route. `LogFollower` reports failed polls.
     else if (blocker.reason !== 'unknown_server') this.uncached(route, blocker);
     return report;

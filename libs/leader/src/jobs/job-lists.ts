@@ -39,7 +39,7 @@ export class JobLists {
   /** Returns each job's status, sorted by name. A `@LeaderJob` handler counts only schedules matching `search`. */
   summaries({ name: only, search }: Omit<JobFilter, 'only'> = {}): readonly JobStatus[] {
     const tallies = new Map<string, Tally>();
-    const tallyOf = (job: string): Tally => tallies.get(job) ?? (tallies.set(job, new Tally()).get(job) as Tally);
+    const tallyOf = (job: string): Tally => tallies.getOrInsertComputed(job, () => new Tally());
     const jobs = this.scan({ name: only, search }, (job) => {
       const tally = tallyOf(job);
       return (name, recorded, conditions) => tally.add(name, recorded, conditions);

@@ -12,9 +12,8 @@ export function memoryEngine(
 ): SharedLogEngine {
   const logs = new Map<string, SharedLog>();
   const open = (name: string): SharedLog => {
-    const slots = stored.get(name) ?? [{ ...genesis, record: new Uint8Array() }];
-    stored.set(name, slots);
-    return logs.get(name) ?? (logs.set(name, memoryLog(slots, queried)).get(name) as SharedLog);
+    const slots = stored.getOrInsert(name, [{ ...genesis, record: new Uint8Array() }]);
+    return logs.getOrInsertComputed(name, () => memoryLog(slots, queried));
   };
   return { kind: 'sharedLog', server: 'memory', leaseMs: 30_000, open };
 }

@@ -13,10 +13,6 @@ export interface OutgoingSnapshot {
 const checksums = new WeakMap<Snapshot, number>();
 
 export function outgoing(snapshot: Snapshot): OutgoingSnapshot {
-  let checksum = checksums.get(snapshot);
-  if (checksum === undefined) {
-    checksum = crc32(snapshot.data);
-    checksums.set(snapshot, checksum);
-  }
+  const checksum = checksums.getOrInsertComputed(snapshot, ({ data }) => crc32(data));
   return { snapshot, checksum, offset: 0 };
 }

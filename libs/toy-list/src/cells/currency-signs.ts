@@ -69,12 +69,11 @@ const signsByCode = new Map<string, readonly string[]>();
 
 function usesSign(currency: string, sign: string): boolean {
   if (!codes.has(currency)) return false;
-  if (!signsByCode.has(currency)) {
-    const format = new Intl.NumberFormat('en', { style: 'currency', currency, currencyDisplay: 'narrowSymbol' });
-    const narrow = format
-      .formatToParts(1)
-      .flatMap(({ type, value }) => (type === 'currency' ? value.toLowerCase() : []));
-    signsByCode.set(currency, [...narrow, ...localSigns.flatMap(([each, code]) => (code === currency ? each : []))]);
-  }
-  return signsByCode.get(currency)?.includes(withoutDot(sign).toLowerCase()) === true;
+  return signsByCode.getOrInsertComputed(currency, signsOf).includes(withoutDot(sign).toLowerCase());
+}
+
+function signsOf(currency: string): readonly string[] {
+  const format = new Intl.NumberFormat('en', { style: 'currency', currency, currencyDisplay: 'narrowSymbol' });
+  const narrow = format.formatToParts(1).flatMap(({ type, value }) => (type === 'currency' ? value.toLowerCase() : []));
+  return [...narrow, ...localSigns.flatMap(([each, code]) => (code === currency ? each : []))];
 }

@@ -100,7 +100,7 @@ export function readToyRows(
       result.skipped.push(remark(`${problem.where.replace(/^line \d+: /, '')} must be ${problem.wanted}`));
       continue;
     }
-    if (name !== undefined && !lineOfName.has(name)) lineOfName.set(name, line);
+    if (name !== undefined) lineOfName.getOrInsert(name, line);
     result.problems.push(...problems);
     if (problem !== undefined) continue;
     result.toys.push(toy as Toy);

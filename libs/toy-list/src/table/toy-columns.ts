@@ -180,14 +180,14 @@ function assignedByOptions(header: ListHeader, options: ListOptions): Map<Role, 
 
 /** Parses `COLUMN=VALUE` conditions. A column name may contain `=`, so every `=` is tried as the separator. */
 function filterOf(header: ListHeader, name: 'only' | 'skip', conditions: readonly string[]): RowFilter {
-  const filter = new Map<number, readonly string[]>();
+  const filter = new Map<number, string[]>();
   for (const condition of conditions) {
     const where = `--${name} ${quoted(condition)}`;
     const separators = [...condition.matchAll(/=/g)].map(({ index }) => index);
     const at = separators.find((index) => header.find(condition.slice(0, index)).length > 0) ?? separators[0];
     if (at === undefined) throw new ToyListError({ where, wanted: 'COLUMN=VALUE' });
     for (const offset of resolve(header, condition.slice(0, at), where))
-      filter.set(offset, [...(filter.get(offset) ?? []), folded(condition.slice(at + 1))]);
+      filter.getOrInsert(offset, []).push(folded(condition.slice(at + 1)));
   }
   return filter;
 }

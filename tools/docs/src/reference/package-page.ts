@@ -112,7 +112,7 @@ export class PackagePage {
       if (declares(symbol, parent)) return !isError || nameOf(member) !== 'name';
       const owner = this.entries.find((entry) => declares(entry.symbol, parent));
       if (owner === undefined) bases.add(parent);
-      else inherited.set(owner, [...(inherited.get(owner) ?? []), code(nameOf(member))]);
+      else inherited.getOrInsert(owner, []).push(code(nameOf(member)));
       return owner === undefined;
     });
     return {

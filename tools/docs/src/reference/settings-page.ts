@@ -29,15 +29,14 @@ export function settingsPage(printed: readonly (readonly PrintedSetting[])[], so
   for (const [index, { title }] of services.entries())
     for (const field of printed[index] ?? []) {
       const setting = describe(field, schemaPaths[index] ?? '', sources);
-      const key = JSON.stringify(setting);
-      users.set(key, { setting, titles: [...(users.get(key)?.titles ?? []), title] });
+      users.getOrInsert(JSON.stringify(setting), { setting, titles: [] }).titles.push(title);
     }
   const chapters = new Map<string, Setting[]>();
   for (const { setting, titles } of [...users.values()].sort(
     (left, right) => right.titles.length - left.titles.length,
   )) {
     const title = titles.length === services.length ? 'Every process' : capitalized(titles.join(' and '));
-    chapters.set(title, [...(chapters.get(title) ?? []), setting]);
+    chapters.getOrInsert(title, []).push(setting);
   }
   const rejections = printed.flat().flatMap((it) => (it.rejection ? [`- ${code(it.variable)}: ${it.rejection}.`] : []));
   return blocks(

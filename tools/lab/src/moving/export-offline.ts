@@ -159,10 +159,10 @@ async function mostUpToDate(
 /** Takes the group id of each folder. An imported member that has not joined its group has a prefix of the id. */
 function requireOneStore(groupIds: ReadonlyMap<string, string>): void {
   const ids = [...groupIds.values()];
-  const stores = new Map<string, readonly string[]>();
+  const stores = new Map<string, string[]>();
   for (const [folder, id] of groupIds) {
     const fullId = ids.find((other) => other !== id && other.startsWith(id)) ?? id;
-    stores.set(fullId, [...(stores.get(fullId) ?? []), folder]);
+    stores.getOrInsert(fullId, []).push(folder);
   }
   if (stores.size <= 1) return;
   const names = [...stores.values()].map(([first, ...rest]) =>

@@ -55,10 +55,10 @@ function valuesOf(
   reported: ReportedSettings,
   read: (settings: SettingsAudit) => string | undefined,
 ): SettingDifference['values'] {
-  const namesByValue = new Map<string, readonly string[]>();
+  const namesByValue = new Map<string, string[]>();
   for (const [name, settings] of reported) {
     const value = read(settings);
-    if (value !== undefined) namesByValue.set(value, [...(namesByValue.get(value) ?? []), name]);
+    if (value !== undefined) namesByValue.getOrInsert(value, []).push(name);
   }
   return [...namesByValue].map(([value, names]) => ({ value, names })).sort((a, b) => b.names.length - a.names.length);
 }

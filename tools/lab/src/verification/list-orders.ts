@@ -22,8 +22,7 @@ export async function listOrders(
     if (result.kind !== 'response')
       throw new Error(result.kind === 'unavailable' ? result.detail : 'it lists orders only while it is the leader');
     const hash = createHash('sha256').update(result.response.body).digest('base64');
-    const page = pages.get(hash) ?? readResult(OrdersPage, result);
-    pages.set(hash, page);
+    const page = pages.getOrInsertComputed(hash, () => readResult(OrdersPage, result));
     all.push(...page.orders);
     if (!page.more || page.orders.length === 0) return all;
   }

@@ -13,7 +13,7 @@ export class PartitionWaits {
   private readonly partitions = new Map<string, Partition>();
 
   cut(frontend: string, revision: number): void {
-    if (!this.partitions.has(frontend)) this.partitions.set(frontend, { revision, firstSentAt: new Map() });
+    this.partitions.getOrInsert(frontend, { revision, firstSentAt: new Map() });
   }
 
   heal(): void {
@@ -25,8 +25,6 @@ export class PartitionWaits {
     const partition = this.partitions.get(call.frontend);
     if (partition === undefined || call.revision <= partition.revision) return 0;
     const [instance = ''] = call.session.split('.');
-    const firstSentAt = partition.firstSentAt.get(instance) ?? now;
-    partition.firstSentAt.set(instance, firstSentAt);
-    return now - firstSentAt;
+    return now - partition.firstSentAt.getOrInsert(instance, now);
   }
 }

@@ -44,9 +44,7 @@ export class Revisions {
   }
 
   private historyOf(name: string): RevisionHistory {
-    const history = this.histories.get(name) ?? [];
-    this.histories.set(name, history);
-    return history;
+    return this.histories.getOrInsert(name, []);
   }
 }
 

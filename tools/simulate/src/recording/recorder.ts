@@ -44,7 +44,7 @@ export class Recorder {
    * Declares nodes. The diagram shows their lanes in the order of declaration. An undeclared node counts as a replica.
    */
   declare(kind: RecordedNode['kind'], names: readonly string[]): void {
-    for (const name of names) if (!this.nodes.has(name)) this.nodes.set(name, { name, kind });
+    for (const name of names) this.nodes.getOrInsert(name, { name, kind });
   }
 
   /** Registers a callback that reports state. It is called before each message and after each simulation step. */
@@ -89,9 +89,9 @@ export class Recorder {
 
   /** Whether `value` differs from the last one passed for the node's property `what` (initially, from `atFirst`). */
   hasChanged(node: string, what: string, value: unknown, atFirst?: unknown): boolean {
-    const seen = this.seen.get(node) ?? new Map<string, unknown>();
+    const seen = this.seen.getOrInsert(node, new Map());
     const before = seen.has(what) ? seen.get(what) : atFirst;
-    this.seen.set(node, seen.set(what, value));
+    seen.set(what, value);
     return value !== before;
   }
 

@@ -55,9 +55,8 @@ export function lessonLines(
 }
 
 function linesByTime(events: readonly RecordedEvent[], width: number): ReadonlyMap<number, readonly string[]> {
-  const lines = new Map<number, readonly string[]>();
-  for (const event of events)
-    lines.set(event.atMs, [...(lines.get(event.atMs) ?? []), ...wrap(formatEvent(event), width)]);
+  const lines = new Map<number, string[]>();
+  for (const event of events) lines.getOrInsert(event.atMs, []).push(...wrap(formatEvent(event), width));
   return lines;
 }
 

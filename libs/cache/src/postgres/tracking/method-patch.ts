@@ -69,8 +69,7 @@ export class MethodPatch {
     if (wrapper === undefined || !Object.prototype.isPrototypeOf.call(methods, self)) return undefined;
     const outermost = methods[name];
     const isInherited = Reflect.get(self, name) === outermost;
-    const before = wrapper.arrivals.get(self) ?? 0;
-    wrapper.arrivals.set(self, before);
+    const before = wrapper.arrivals.getOrInsert(self, 0);
     return () => {
       if (this.wrapper !== wrapper) return false;
       if (wrapper.arrivals.get(self) !== before) {

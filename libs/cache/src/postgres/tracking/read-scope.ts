@@ -88,7 +88,7 @@ export class ReadScope {
   }
 
   add(read: Read, origin: 'own' | 'borrowed' = 'own'): void {
-    if (!this.reads.has(read)) this.reads.set(read, origin);
+    this.reads.getOrInsert(read, origin);
     if (this.reads.size > readsMax) {
       const [oldest] = this.reads.keys();
       this.reads.delete(oldest as Read);

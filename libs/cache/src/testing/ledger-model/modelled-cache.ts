@@ -54,6 +54,6 @@ export class ModelledCache {
 
   /** Loads the keys that are not cached. `sequence` is the sequence number of the data owner's latest write. */
   load(keys: readonly CacheKey[], sequence: number): void {
-    for (const key of keys) if (!this.held.has(key)) this.held.set(key, sequence);
+    for (const key of keys) this.held.getOrInsert(key, sequence);
   }
 }

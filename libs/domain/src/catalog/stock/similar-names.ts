@@ -44,7 +44,7 @@ export class SimilarNames {
   private get names(): Map<string, Set<string>> {
     for (const name of this.unindexed.splice(0)) {
       const plain = plainForm(name);
-      this.index.set(plain, (this.index.get(plain) ?? new Set<string>()).add(name));
+      this.index.getOrInsert(plain, new Set()).add(name);
     }
     return this.index;
   }

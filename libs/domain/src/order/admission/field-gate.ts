@@ -24,9 +24,9 @@ export class FieldGate {
 
   /** Raises the format version of the catalog and order logs. Resolves to the reason for a failure, or to undefined. */
   openFor(version: number): Promise<string | undefined> {
-    const attempt = this.attempts.get(version) ?? this.raiseBoth(version).finally(() => this.attempts.delete(version));
-    this.attempts.set(version, attempt);
-    return attempt;
+    return this.attempts.getOrInsertComputed(version, () =>
+      this.raiseBoth(version).finally(() => this.attempts.delete(version)),
+    );
   }
 
   private async raiseBoth(version: number): Promise<string | undefined> {

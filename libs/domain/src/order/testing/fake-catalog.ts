@@ -147,11 +147,11 @@ export class FakeCatalog {
 
   private executeOnce({ intent, name, quantity }: DebitBatch['debits'][number]): DebitResult {
     if (intent <= this.settledThrough) return { intent, outcome: 'settled', costCents: 0 };
-    const known = this.recorded.get(intent);
-    if (known !== undefined) return known;
-    const result = { intent, outcome: this.execute({ intent, name, quantity }), costCents: 0 };
-    this.recorded.set(intent, result);
-    return result;
+    return this.recorded.getOrInsertComputed(intent, () => ({
+      intent,
+      outcome: this.execute({ intent, name, quantity }),
+      costCents: 0,
+    }));
   }
 
   private execute({ intent, name, quantity }: DebitBatch['debits'][number]): SaleOutcome {

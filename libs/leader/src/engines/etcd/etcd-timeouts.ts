@@ -17,8 +17,7 @@ export class EtcdTimeouts {
   }
 
   async run<Result>(path: string, call: (limit: CallLimit) => Promise<Result>): Promise<Result> {
-    const timeout = this.byPath.get(path) ?? new AdaptiveTimeout(this.range);
-    this.byPath.set(path, timeout);
+    const timeout = this.byPath.getOrInsertComputed(path, () => new AdaptiveTimeout(this.range));
     const { ms } = timeout;
     const signal = AbortSignal.timeout(ms);
     const sentAt = performance.now();

@@ -37,8 +37,6 @@ export class Fitness {
   }
 
   private runnerOf(check: FitnessCheck): FitnessCheckRunner {
-    const runners = this.runners.get(check) ?? new FitnessCheckRunner(check, this.settings);
-    this.runners.set(check, runners);
-    return runners;
+    return this.runners.getOrInsertComputed(check, () => new FitnessCheckRunner(check, this.settings));
   }
 }

@@ -24,8 +24,7 @@ export class HeldParts {
         throw new RangeError(
           `A snapshot part is limited to ${partBytesMax} bytes, but this one has ${bytes.length}: split it.`,
         );
-      const name = this.names.get(bytes) ?? partNameOf(bytes);
-      this.names.set(bytes, name);
+      const name = this.names.getOrInsertComputed(bytes, partNameOf);
       parts.set(name, bytes);
       return name;
     };

@@ -21,9 +21,7 @@ const namedZones = new Map<string, TimeZone>();
 /** @param zone - An IANA time zone name, or an offset in minutes ahead of UTC. */
 export function timeZoneOf(zone: string | number): TimeZone {
   if (typeof zone === 'number') return { offsetAt: () => zone * 60_000, changeWithin: () => undefined };
-  const found = namedZones.get(zone) ?? new NamedZone(zone);
-  namedZones.set(zone, found);
-  return found;
+  return namedZones.getOrInsertComputed(zone, (name) => new NamedZone(name));
 }
 
 /**

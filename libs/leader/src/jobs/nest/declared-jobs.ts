@@ -52,7 +52,7 @@ export class DeclaredJobs {
 
   /** Adds the jobs of one method, and returns the problems of applying the module's `jobs` option to them. */
   collect(instance: object, name: string, where: string, run: ScheduledMethod['run']): readonly string[] {
-    this.byProvider.set(instance, [...(this.byProvider.get(instance) ?? []), where]);
+    this.byProvider.getOrInsert(instance, []).push(where);
     const method = { name: where, run };
     const allProblems: string[] = [];
     const found = <M extends { readonly group: string | undefined; readonly options: JobOptions }>(

@@ -303,12 +303,10 @@ export class LeaderJobs {
     const groups = this.groupsCalled(groupName);
     await started(groups);
     const key = JSON.stringify([groupName, request.job]);
-    if (!this.lookups.has(key) && !isKnown(request.job, groups))
-      this.lookups.set(
-        key,
+    if (this.lookups.has(key) || !isKnown(request.job, groups))
+      await this.lookups.getOrInsertComputed(key, () =>
         lookUp(request.job, groups).finally(() => this.lookups.delete(key)),
       );
-    if (this.lookups.has(key)) await this.lookups.get(key);
     const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
     if (request.kind === 'schedule' && group.config.isSingleProcess) this.warnOfVolatileSchedule(request.job);
     // `RequestOutbox` batches the requests, and stores them in the `RequestLog` or sends them to the leader.

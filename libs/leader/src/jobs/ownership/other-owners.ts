@@ -70,10 +70,9 @@ export class OtherOwners {
       // Carry over how long the job's process has been silent, unless it has since started an attempt and so was alive.
       const isSame = known?.attempts.some((each) => each.start.term >= start.term) === true;
       const blank = { owner, instance, attempts: [], contactAt: -Infinity, verdict: undefined, timer: undefined };
-      const watched: Watched = this.watched.get(owner.bootId) ?? { ...blank, silentMs: Infinity };
+      const watched = this.watched.getOrInsert(owner.bootId, { ...blank, silentMs: Infinity });
       watched.silentMs = Math.min(watched.silentMs, isSame ? known.silentMs : 0);
       watched.attempts.push({ name, start });
-      this.watched.set(owner.bootId, watched);
     }
     for (const watched of this.watched.values()) this.probeOwner(watched, term, this.ports.clock.now());
   }

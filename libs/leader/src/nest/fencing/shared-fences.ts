@@ -50,11 +50,9 @@ export class SharedFences implements FenceStore {
 
   /** Synchronizes the group's highest term with the database. Concurrent callers share the request in flight. */
   private exchange(group: string): Promise<void> {
-    const inFlight = this.exchanges.get(group);
-    if (inFlight !== undefined) return inFlight;
-    const exchange = this.exchangeOnce(group).finally(() => this.exchanges.delete(group));
-    this.exchanges.set(group, exchange);
-    return exchange;
+    return this.exchanges.getOrInsertComputed(group, () =>
+      this.exchangeOnce(group).finally(() => this.exchanges.delete(group)),
+    );
   }
 
   private async exchangeOnce(group: string): Promise<void> {

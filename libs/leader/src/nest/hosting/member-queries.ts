@@ -91,8 +91,7 @@ export class MemberQueries {
   }
 
   private async statusOf(member: MemberOptions): Promise<MemberReply> {
-    const timeout = this.timeouts.get(member.id) ?? new AdaptiveTimeout(statusTimeouts);
-    this.timeouts.set(member.id, timeout);
+    const timeout = this.timeouts.getOrInsertComputed(member.id, () => new AdaptiveTimeout(statusTimeouts));
     const sentAt = performance.now();
     const reply = await this.calls.status(member, timeout.ms);
     if (reply.kind === 'silent') timeout.expired(performance.now() - sentAt);

@@ -135,8 +135,7 @@ export class PeerIdentities {
     const key = `${peer} ${found.theirs}`;
     const now = this.now();
     if (this.otherGroups.size >= peersMax && !this.otherGroups.has(key)) this.otherGroups.clear();
-    const contact = this.otherGroups.get(key) ?? { since: now, reportedAt: -Infinity };
-    this.otherGroups.set(key, contact);
+    const contact = this.otherGroups.getOrInsert(key, { since: now, reportedAt: -Infinity });
     const isCertain = (this.own.isSettled && theirs.isSettled) || now - contact.since >= certainAfterMs;
     if (isCertain && now - contact.reportedAt >= reportAgainMs) {
       contact.reportedAt = now;

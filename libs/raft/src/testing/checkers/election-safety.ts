@@ -14,12 +14,11 @@ export class ElectionSafety implements Checker {
   observe({ replica, effects }: Observation): void {
     for (const event of effects.trace) {
       if (event.kind !== 'becameLeader') continue;
-      const other = this.leaders.get(event.term);
       const leader = nameOf(replica.id, replica.disk.storeId);
-      if (other !== undefined && other !== leader) {
+      const other = this.leaders.getOrInsert(event.term, leader);
+      if (other !== leader) {
         throw new PropertyViolation('Election Safety', `${other} and ${leader} both lead term ${event.term}`);
       }
-      this.leaders.set(event.term, leader);
     }
   }
 }
@@ -77,16 +76,13 @@ export class OneVoteATerm implements Checker {
   }
 
   private record(voter: string, term: number, candidate: ReplicaId): void {
-    let ofTerm = this.votes.get(term);
-    if (ofTerm === undefined) this.votes.set(term, (ofTerm = new Map<string, ReplicaId>()));
-    const other = ofTerm.get(voter);
-    if (other !== undefined && other !== candidate) {
+    const other = this.votes.getOrInsertComputed(term, () => new Map()).getOrInsert(voter, candidate);
+    if (other !== candidate) {
       throw new PropertyViolation(
         'One Vote a Term',
         `${voter} voted for ${other} and for ${candidate} in term ${term}`,
       );
     }
-    ofTerm.set(voter, candidate);
   }
 }
 

@@ -31,21 +31,11 @@ export function checkLinearizable<S, I, O>(
   limits: { readonly configurationsMax?: number } = {},
 ): Verdict {
   const max = limits.configurationsMax ?? configurationsMax;
-  for (const [key, ofKey] of byKey(operations)) {
+  for (const [key, ofKey] of Map.groupBy(operations, ({ key }) => key)) {
     const verdict = new KeyCheck(model, ofKey, max).run(key);
     if (verdict.kind !== 'linearizable') return verdict;
   }
   return { kind: 'linearizable' };
-}
-
-function byKey<I, O>(operations: readonly Operation<I, O>[]): ReadonlyMap<string, readonly Operation<I, O>[]> {
-  const keys = new Map<string, Operation<I, O>[]>();
-  for (const operation of operations) {
-    const ofKey = keys.get(operation.key);
-    if (ofKey === undefined) keys.set(operation.key, [operation]);
-    else ofKey.push(operation);
-  }
-  return keys;
 }
 
 interface Configuration<S> {

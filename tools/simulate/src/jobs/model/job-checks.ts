@@ -175,15 +175,13 @@ export class JobChecks {
 
   private expectation(name: string): Expected {
     const job = this.plan.jobs.find((each) => each.name === targetOf(name).job) as PlannedJob;
-    const expectation = this.expectations.get(name) ?? {
+    return this.expectations.getOrInsert(name, {
       job,
       calls: [],
       schedules: [],
       acknowledgedKeys: new Set(),
       pauses: [],
-    };
-    this.expectations.set(name, expectation);
-    return expectation;
+    });
   }
 }
 

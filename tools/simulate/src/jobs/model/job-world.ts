@@ -264,8 +264,7 @@ class JobWorld implements SimulatedEnvironment {
   request(request: JobRequest): void {
     const { pauses, time, checks } = this;
     const name = recordName(request);
-    const pause = pauses.get(name) ?? { from: Infinity, until: Infinity };
-    pauses.set(name, pause);
+    const pause = pauses.getOrInsert(name, { from: Infinity, until: Infinity });
     if (request.kind === 'resume' || request.kind === 'unschedule') {
       pause.until = origin + time.now;
       pauses.delete(name);

@@ -26,13 +26,12 @@ export class KeyWatch {
       this.begun(command.key, `entry ${entry.index} is another intent of it`);
     const { truth, world } = this.store;
     if (command.kind === 'sales') {
-      for (const { key } of command.sales)
-        if (!this.finished.has(key)) this.finished.set(key, { logMs: time, worldMs: world.now });
+      for (const { key } of command.sales) this.finished.getOrInsert(key, { logMs: time, worldMs: world.now });
     }
     if (command.kind === 'outcomes') {
       for (const { intent } of command.outcomes) {
         const key = truth.intents.get(intent)?.key;
-        if (key !== undefined && !this.finished.has(key)) this.finished.set(key, { logMs: time, worldMs: world.now });
+        if (key !== undefined) this.finished.getOrInsert(key, { logMs: time, worldMs: world.now });
       }
     }
     for (const [key, since] of this.finished) {

@@ -84,7 +84,7 @@ export class Truth {
     }
     if (command.kind === 'sales')
       for (const intent of command.sales.map((_, offset) => -(command.first + offset)))
-        if (!this.recordedAt.has(intent)) this.recordedAt.set(intent, command.recordedAt);
+        this.recordedAt.getOrInsert(intent, command.recordedAt);
     return true;
   }
 

@@ -33,8 +33,7 @@ export class LastWriteWinsStore {
 
   serve(request: Body, nowMs: number): Body {
     const key = identityOf(request['key']);
-    const copies = this.keys.get(key) ?? { versions: [], gossipedMs: nowMs };
-    this.keys.set(key, copies);
+    const copies = this.keys.getOrInsert(key, { versions: [], gossipedMs: nowMs });
     this.gossip(copies, nowMs);
     const replica = this.anyReplica();
     const current = copies.versions[replica];
