@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -25,12 +25,8 @@ export async function withPlantedCopy<T>(
   const parts = readFileSync(join(dist, file), 'utf8').split(text);
   if (parts.length !== 2) throw new Error(`${file} contains ${text} ${parts.length - 1} times, not once.`);
   mkdirSync(scratch, { recursive: true });
-  const copy = mkdtempSync(join(scratch, 'planted-'));
-  try {
-    cpSync(dist, copy, { recursive: true, filter: (path) => !notNeeded.test(relative(dist, path)) });
-    writeFileSync(join(copy, file), parts.join(replacement));
-    return await use(copy);
-  } finally {
-    rmSync(copy, { recursive: true });
-  }
+  using copy = mkdtempDisposableSync(join(scratch, 'planted-'));
+  cpSync(dist, copy.path, { recursive: true, filter: (path) => !notNeeded.test(relative(dist, path)) });
+  writeFileSync(join(copy.path, file), parts.join(replacement));
+  return await use(copy.path);
 }

@@ -45,7 +45,7 @@ export async function withChaosStore<T>(
 ): Promise<T> {
   await mkdir(dataDir, { recursive: true });
   const csv = await writeToyList(dataDir, stock);
-  const store = await startStore({
+  await using store = await startStore({
     port: 'free',
     dataDir,
     frontends,
@@ -62,12 +62,8 @@ export async function withChaosStore<T>(
   });
   const bound = new StockBound();
   for (const name of toys) bound.learn(name, stock);
-  try {
-    const addresses = store.services.flatMap(({ name, spec }) =>
-      spec.kind === 'frontend' ? [{ name, url: spec.url }] : [],
-    );
-    return await run({ store, frontends: addresses, bound });
-  } finally {
-    await store.stop();
-  }
+  const addresses = store.services.flatMap(({ name, spec }) =>
+    spec.kind === 'frontend' ? [{ name, url: spec.url }] : [],
+  );
+  return await run({ store, frontends: addresses, bound });
 }

@@ -74,13 +74,9 @@ export class ToysFile implements InitialStock {
   private async bytes(): Promise<Buffer> {
     let size: number;
     try {
-      const file = await open(this.settings.toysCsvPath);
-      try {
-        ({ size } = await file.stat());
-        if (size <= toyListBytesMax) return await file.readFile();
-      } finally {
-        await file.close();
-      }
+      await using file = await open(this.settings.toysCsvPath);
+      ({ size } = await file.stat());
+      if (size <= toyListBytesMax) return await file.readFile();
     } catch (cause) {
       const where = cause instanceof Error ? cause.message : String(cause);
       throw new ToyListError({ where, wanted: 'a file that can be read' });

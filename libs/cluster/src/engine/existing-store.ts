@@ -95,13 +95,9 @@ async function tracesIn(folder: string, { group, csvPath }: Member): Promise<Tra
 
 /** Whether a CSV file has data rows. The header alone proves nothing, as it is written before the log is opened. */
 async function hasRows(path: string): Promise<boolean> {
-  const file = await open(path);
-  try {
-    const { buffer, bytesRead } = await file.read();
-    return /\n./.test(buffer.toString('utf8', 0, bytesRead));
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  const { buffer, bytesRead } = await file.read();
+  return /\n./.test(buffer.toString('utf8', 0, bytesRead));
 }
 
 async function unlessMissing<T>(read: () => T | Promise<T>): Promise<T | undefined> {

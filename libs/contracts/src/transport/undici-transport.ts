@@ -74,6 +74,10 @@ export class UndiciTransport implements HttpTransport {
     return this.pool.destroy();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   private send({ method, path }: TransportCall, { headers, body }: PreparedCall, exchange: Exchange): void {
     this.pool.dispatch({ method, path, headers, body: body ?? null }, exchange);
   }

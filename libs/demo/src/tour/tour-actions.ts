@@ -101,12 +101,8 @@ export async function readStock(url: string, name: string): Promise<number> {
 }
 
 async function withShop<T>({ url }: Pick<TouredStore, 'url'>, request: (shop: StoreClient) => Promise<T>): Promise<T> {
-  const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
-  try {
-    return await request(new StoreClient(transport, { sessionId: 'lab-tour' }));
-  } finally {
-    await transport.close();
-  }
+  await using transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
+  return await request(new StoreClient(transport, { sessionId: 'lab-tour' }));
 }
 
 export async function until(store: TouredStore, what: string, isSo: () => Promise<boolean>): Promise<void> {

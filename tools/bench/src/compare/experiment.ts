@@ -32,18 +32,14 @@ async function sweepSeconds(url: string): Promise<number> {
 
 /** Orders after `step` of every `steps` queries, so that all sweeps place the same number of orders. */
 async function shop(baseUrl: string, step: number): Promise<void> {
-  const transport = new UndiciTransport({ baseUrl, receiver: 'store', connections: 1 });
+  await using transport = new UndiciTransport({ baseUrl, receiver: 'store', connections: 1 });
   const store = new StoreClient(transport);
-  try {
-    for (let query = 0; query < queriesPerClient; query++) {
-      const name = randomProduct();
-      const read = await store.product(name);
-      if (read.kind !== 'product') throw new Error(`A query failed: ${read.detail}`);
-      if (query % steps >= step) continue;
-      const order = await store.placeOrder({ key: randomUUID(), name, quantity: 1, deadlineMs: 10_000 });
-      if (order.kind !== 'placed') throw new Error(`An order failed: ${order.kind}.`);
-    }
-  } finally {
-    await transport.close();
+  for (let query = 0; query < queriesPerClient; query++) {
+    const name = randomProduct();
+    const read = await store.product(name);
+    if (read.kind !== 'product') throw new Error(`A query failed: ${read.detail}`);
+    if (query % steps >= step) continue;
+    const order = await store.placeOrder({ key: randomUUID(), name, quantity: 1, deadlineMs: 10_000 });
+    if (order.kind !== 'placed') throw new Error(`An order failed: ${order.kind}.`);
   }
 }

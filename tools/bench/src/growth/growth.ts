@@ -80,29 +80,25 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
   await imported.stop();
 
   const startedAt = performance.now();
-  const store = await startStore({ port: 'free', dataDir, env: { NODE_OPTIONS: memoryCap } });
+  await using store = await startStore({ port: 'free', dataDir, env: { NODE_OPTIONS: memoryCap } });
   const restartMs = performance.now() - startedAt;
-  try {
-    reportStep('load, phase', 2, 4);
-    const samples = await load(store, seconds);
-    const took = samples.map(({ startedAtMs, acknowledgedAtMs }) => acknowledgedAtMs - startedAtMs);
-    reportStep('catch-up, phase', 3, 4);
-    const catchUpMs = await measureCatchUp(store);
-    const memory = await Promise.all(
-      [...replicas, 'catalog'].map(async (name) => residentMegabytesOf(await pidOf(store, name))),
-    );
-    return {
-      ordersPerSecond: samples.length / seconds,
-      p50: quantile(took, 0.5),
-      p99: quantile(took, 0.99),
-      replicaMb: Math.max(...memory.slice(0, -1)),
-      catalogMb: memory.at(-1) ?? 0,
-      restartMs,
-      catchUpMs,
-    };
-  } finally {
-    await store.stop();
-  }
+  reportStep('load, phase', 2, 4);
+  const samples = await load(store, seconds);
+  const took = samples.map(({ startedAtMs, acknowledgedAtMs }) => acknowledgedAtMs - startedAtMs);
+  reportStep('catch-up, phase', 3, 4);
+  const catchUpMs = await measureCatchUp(store);
+  const memory = await Promise.all(
+    [...replicas, 'catalog'].map(async (name) => residentMegabytesOf(await pidOf(store, name))),
+  );
+  return {
+    ordersPerSecond: samples.length / seconds,
+    p50: quantile(took, 0.5),
+    p99: quantile(took, 0.99),
+    replicaMb: Math.max(...memory.slice(0, -1)),
+    catalogMb: memory.at(-1) ?? 0,
+    restartMs,
+    catchUpMs,
+  };
 }
 
 function load(store: LocalStore, seconds: number): Promise<readonly OrderSample[]> {

@@ -50,18 +50,14 @@ export async function benchReplicatedLog({ roundMs = 1000, rounds = 5 } = {}): P
 
 /** Returns the median time in ms to write as many bytes as one log entry has to a file and fdatasync it. */
 async function syncMs(path: string): Promise<number> {
-  const file = await open(path, 'wx');
+  await using file = await open(path, 'wx');
   const bytes = Buffer.alloc(payloadBytes, 1);
   const times: number[] = [];
-  try {
-    for (let count = 0; count < 300; count++) {
-      const startedAt = performance.now();
-      await file.write(bytes, 0, bytes.length, count * bytes.length);
-      await file.datasync();
-      times.push(performance.now() - startedAt);
-    }
-  } finally {
-    await file.close();
+  for (let count = 0; count < 300; count++) {
+    const startedAt = performance.now();
+    await file.write(bytes, 0, bytes.length, count * bytes.length);
+    await file.datasync();
+    times.push(performance.now() - startedAt);
   }
   return median(times);
 }

@@ -28,22 +28,18 @@ export async function whileOrdering<T>(
 
 /** Places orders one by one on a keep-alive connection, each with a new idempotency key, until `stop` is aborted. */
 async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
-  const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
+  await using transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   const store = new StoreClient(transport);
-  try {
-    while (!stop.aborted) {
-      const order = { name: randomProduct(), quantity: 1, key: randomUUID() };
-      const startedAtMs = performance.now();
-      for (let tries = 1; !stop.aborted; tries++) {
-        if (await placed(store, order)) {
-          samples.push({ startedAtMs, acknowledgedAtMs: performance.now(), tries });
-          break;
-        }
-        await sleep(5);
+  while (!stop.aborted) {
+    const order = { name: randomProduct(), quantity: 1, key: randomUUID() };
+    const startedAtMs = performance.now();
+    for (let tries = 1; !stop.aborted; tries++) {
+      if (await placed(store, order)) {
+        samples.push({ startedAtMs, acknowledgedAtMs: performance.now(), tries });
+        break;
       }
+      await sleep(5);
     }
-  } finally {
-    await transport.close();
   }
 }
 

@@ -24,23 +24,22 @@ const deadlineMs = 500;
 export async function watchRestocks(options: RestockWatchOptions): Promise<number> {
   const { frontends, bound, changeClock, stop } = options;
   const evidence = new RestockEvidence(bound);
-  const transports = frontends.map(
-    ({ url }) => new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 }),
+  await using opened = new AsyncDisposableStack();
+  const transports = frontends.map(({ url }) =>
+    opened.use(new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 })),
   );
   let restocks = 0;
-  try {
-    for (let poll = 0; !stop.aborted; poll += 1) {
-      const list = await fetchProductList(transports[poll % transports.length] as UndiciTransport, options);
-      for (const { name, known } of list === undefined ? [] : evidence.note(list)) {
-        bound.restocked(name, known);
-        changeClock.noteChange(name, performance.now());
-        restocks += 1;
-      }
-      await sleep(pollEveryMs);
+
+  for (let poll = 0; !stop.aborted; poll += 1) {
+    const list = await fetchProductList(transports[poll % transports.length] as UndiciTransport, options);
+    for (const { name, known } of list === undefined ? [] : evidence.note(list)) {
+      bound.restocked(name, known);
+      changeClock.noteChange(name, performance.now());
+      restocks += 1;
     }
-  } finally {
-    await Promise.all(transports.map((transport) => transport.close()));
+    await sleep(pollEveryMs);
   }
+
   return restocks;
 }
 

@@ -41,7 +41,7 @@ export class FrontendClients {
     this.at = (this.at + 1) % this.clients.length;
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.transports.map((transport) => transport.close()));
   }
 }

@@ -34,20 +34,16 @@ const meanSoldOutPauseMs = 1_000;
  */
 export async function shop(options: ShopperOptions): Promise<void> {
   const { random, behaviour, bound, journal, stop, id } = options;
-  const frontends = new FrontendClients(options.frontends, { first: id, sessionId: `chaos-${id}` });
-  try {
-    while (!stop.aborted) {
-      const name =
-        behaviour.kind === 'buys' ? behaviour.product : await poll(random.pick(behaviour.products), frontends, options);
-      const salesBefore = journal.sales.length;
-      await placeOrder({ name, quantity: random.integer(1, 2), key: randomUUID() }, { ...options, frontends });
-      if (behaviour.kind === 'browses') continue;
-      if (journal.sales.length > salesBefore) behaviour.onSale();
-      frontends.moveOn();
-      await sleep(random.between(0, 2 * (bound.mayBeSoldOut(name) ? meanSoldOutPauseMs : meanPauseMs)));
-    }
-  } finally {
-    await frontends.close();
+  await using frontends = new FrontendClients(options.frontends, { first: id, sessionId: `chaos-${id}` });
+  while (!stop.aborted) {
+    const name =
+      behaviour.kind === 'buys' ? behaviour.product : await poll(random.pick(behaviour.products), frontends, options);
+    const salesBefore = journal.sales.length;
+    await placeOrder({ name, quantity: random.integer(1, 2), key: randomUUID() }, { ...options, frontends });
+    if (behaviour.kind === 'browses') continue;
+    if (journal.sales.length > salesBefore) behaviour.onSale();
+    frontends.moveOn();
+    await sleep(random.between(0, 2 * (bound.mayBeSoldOut(name) ? meanSoldOutPauseMs : meanPauseMs)));
   }
 }
 

@@ -16,21 +16,17 @@ export async function fetchOrders(
   url: string,
   { records, count }: { readonly records: readonly OrderRecord[]; readonly count: number },
 ): Promise<OrderView[]> {
-  const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections });
+  await using transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections });
   const client = new StoreClient(transport, { sessionId: 'chaos-verdict' });
   const stored: OrderView[] = [];
-  try {
-    const numbers = Array.from({ length: Math.max(count, highestNumber(records) + 1) }, (_, number) => number);
-    const workers = Array.from({ length: connections }, async () => {
-      for (let number = numbers.pop(); number !== undefined; number = numbers.pop()) {
-        const order = await readOrder(client, number);
-        if (order !== undefined) stored.push(order);
-      }
-    });
-    await Promise.all(workers);
-  } finally {
-    await transport.close();
-  }
+  const numbers = Array.from({ length: Math.max(count, highestNumber(records) + 1) }, (_, number) => number);
+  const workers = Array.from({ length: connections }, async () => {
+    for (let number = numbers.pop(); number !== undefined; number = numbers.pop()) {
+      const order = await readOrder(client, number);
+      if (order !== undefined) stored.push(order);
+    }
+  });
+  await Promise.all(workers);
   return stored;
 }
 

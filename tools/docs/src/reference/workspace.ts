@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -12,15 +12,11 @@ export function readText(path: string): string {
 
 /** Runs Node.js in the workspace, and returns the value that the program passes to {@link exitWith}. */
 export async function jsonFromNode<T>(args: readonly string[]): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'reference-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'reference-'));
   // Clear HOST and PORT, which would change the client's default URL. An empty value also overrides `.env.local`.
-  const env = { ...process.env, HOST: '', PORT: '', RESULT_FILE: join(folder, 'result.json') };
-  try {
-    await promisify(execFile)(process.execPath, args, { cwd: workspace, env });
-    return JSON.parse(readFileSync(env.RESULT_FILE, 'utf8')) as T;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const env = { ...process.env, HOST: '', PORT: '', RESULT_FILE: join(folder.path, 'result.json') };
+  await promisify(execFile)(process.execPath, args, { cwd: workspace, env });
+  return JSON.parse(readFileSync(env.RESULT_FILE, 'utf8')) as T;
 }
 
 /** Ends the process immediately. The value goes to a file, because the exit could truncate a write to a pipe. */

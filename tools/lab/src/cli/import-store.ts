@@ -73,7 +73,7 @@ async function importInto(
   engine: Readonly<Record<string, string>>,
 ): Promise<ImportReport> {
   let figures = { orders: 0, products: 0 };
-  const store = await startStore({
+  await using _store = await startStore({
     port: 'free',
     dataDir,
     importFrom: file,
@@ -84,9 +84,5 @@ async function importInto(
     env: { ...storeSettings(process.env, typedPath), RESTOCK_INTERVAL_MS: '24h', ...engine },
     ...(catalogs !== undefined && { catalogs }),
   });
-  try {
-    return { dataDir, ...figures, ...(await recordedSettings(dataDir)) };
-  } finally {
-    await store.stop();
-  }
+  return { dataDir, ...figures, ...(await recordedSettings(dataDir)) };
 }

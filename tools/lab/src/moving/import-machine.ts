@@ -1,4 +1,4 @@
-import { chown, mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
+import { chown, mkdir, mkdtempDisposable, readdir, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/leader';
 import { nodeFileOps } from '@quorumkit/leader/internal';
@@ -66,18 +66,14 @@ export async function importMachine(
  * archive the old ones, and it resolves to the archive's path.
  */
 async function createFolders({ states }: StoreFile, dataDir: string): Promise<string | undefined> {
-  const staging = await mkdtemp(join(dataDir, '.import-'));
-  try {
-    for (const group of movedGroups)
-      await foundGroup(groupOptions(group, join(staging, folderNames[group])), states[group]);
-    await adoptOwner(staging, dataDir);
-    const archive = await archiveMembers(dataDir);
-    for (const name of Object.values(folderNames)) await rename(join(staging, name), join(dataDir, name));
-    await nodeFileOps.syncFolder(dataDir);
-    return archive;
-  } finally {
-    await rm(staging, { recursive: true, force: true });
-  }
+  await using staging = await mkdtempDisposable(join(dataDir, '.import-'));
+  for (const group of movedGroups)
+    await foundGroup(groupOptions(group, join(staging.path, folderNames[group])), states[group]);
+  await adoptOwner(staging.path, dataDir);
+  const archive = await archiveMembers(dataDir);
+  for (const name of Object.values(folderNames)) await rename(join(staging.path, name), join(dataDir, name));
+  await nodeFileOps.syncFolder(dataDir);
+  return archive;
 }
 
 /** Gives the files that root has created to the owner of the data folder, as whom the services run. */

@@ -35,26 +35,22 @@ export async function findFrontends(
     .filter(({ url }) => URL.canParse(url))
     .map(specOf)
     .sort((a, b) => a.name.localeCompare(b.name));
-  const peers = new ServicePeers(specs, open);
-  try {
-    const all = specs.map(({ name }) => peers.peer(name));
-    const [settings, checks] = await Promise.all([querySettings(all), Promise.all(all.map(queryFailedChecks))]);
-    const frontends = specs.map(({ name, url }, offset): ServiceStatus => {
-      const state = checks[offset] === undefined ? 'silent' : 'running';
-      return {
-        name,
-        kind: 'frontend',
-        pid: null,
-        state,
-        url: publicUrlOf(url, settings.get(name)),
-        ...unobserved,
-        ...frontendCondition(checks[offset]),
-      };
-    });
-    return { frontends, settings };
-  } finally {
-    await peers.close();
-  }
+  await using peers = new ServicePeers(specs, open);
+  const all = specs.map(({ name }) => peers.peer(name));
+  const [settings, checks] = await Promise.all([querySettings(all), Promise.all(all.map(queryFailedChecks))]);
+  const frontends = specs.map(({ name, url }, offset): ServiceStatus => {
+    const state = checks[offset] === undefined ? 'silent' : 'running';
+    return {
+      name,
+      kind: 'frontend',
+      pid: null,
+      state,
+      url: publicUrlOf(url, settings.get(name)),
+      ...unobserved,
+      ...frontendCondition(checks[offset]),
+    };
+  });
+  return { frontends, settings };
 }
 
 /**

@@ -65,4 +65,8 @@ export class ServicePeers {
     const transports = new Set([...this.peers.values()].flatMap(({ transport, internal }) => [transport, internal]));
     await Promise.all([...transports].map((transport) => transport.close()));
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
 }

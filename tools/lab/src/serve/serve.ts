@@ -97,21 +97,17 @@ async function requireFreePorts({ name, env }: ServiceSpec): Promise<void> {
 /** Waits until one process of each kind is ready and orders are accepted. Returns false if `signal` is aborted first. */
 async function untilOpen(store: readonly ServiceSpec[], signal: AbortSignal): Promise<boolean> {
   // Health routes need no signature.
-  const peers = new ServicePeers(
+  await using peers = new ServicePeers(
     store,
     ({ url, nodeId }) => new UndiciTransport({ baseUrl: url, receiver: nodeId, connections: 1 }),
   );
-  try {
-    return await pollUntil(async () => {
-      const results = await Promise.all(
-        store.map(async ({ kind, name }) => ({ kind, readiness: await probeReadiness(peers.peer(name)) })),
-      );
-      const readyKinds = new Set(results.filter(({ readiness }) => readiness.ready).map(({ kind }) => kind));
-      return results.every(
-        ({ kind, readiness }) => readyKinds.has(kind) && !(readiness.ready && readiness.awaitsCatalog),
-      );
-    }, signal);
-  } finally {
-    await peers.close();
-  }
+  return await pollUntil(async () => {
+    const results = await Promise.all(
+      store.map(async ({ kind, name }) => ({ kind, readiness: await probeReadiness(peers.peer(name)) })),
+    );
+    const readyKinds = new Set(results.filter(({ readiness }) => readiness.ready).map(({ kind }) => kind));
+    return results.every(
+      ({ kind, readiness }) => readyKinds.has(kind) && !(readiness.ready && readiness.awaitsCatalog),
+    );
+  }, signal);
 }

@@ -18,12 +18,8 @@ export async function runOnServedStore(dataDir: string, task: ServeTask, command
   const secret = await loadClusterSecret(task.secretSource).catch((cause: unknown) => {
     throw new LabError('data-folder', messageOf(cause), { cause });
   });
-  const peers = new ServicePeers(task.specs, signedTransports(secret));
-  try {
-    return await runDataCommand(new ServedStore(dataDir, task.specs, peers), command);
-  } finally {
-    await peers.close();
-  }
+  await using peers = new ServicePeers(task.specs, signedTransports(secret));
+  return await runDataCommand(new ServedStore(dataDir, task.specs, peers), command);
 }
 
 function needsSupervisor({ kind }: LabCommand, dataDir: string): LabError {

@@ -292,6 +292,10 @@ export class LocalStore extends RunningStore {
     return this.stopping;
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   /** Kills every process immediately, even during a graceful stop. */
   async stopNow(): Promise<void> {
     const stopping = this.stop({ graceMs: 0 });

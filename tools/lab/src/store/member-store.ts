@@ -56,39 +56,35 @@ export async function runOnMembers(
   command: LabCommand,
   warn?: (message: string) => void,
 ): Promise<unknown> {
-  const store = await MemberStore.open(environment, warn).catch((cause: unknown) => {
+  await using store = await MemberStore.open(environment, warn).catch((cause: unknown) => {
     if (!(cause instanceof ConfigError || cause instanceof ClusterSecretError)) throw cause;
     throw new LabError('invalid-command', `${cause.message}\nCheck the file that --env names.`, { cause });
   });
-  try {
-    switch (command.kind) {
-      case 'status':
-        return await store.condition();
-      case 'verify':
-        return await store.verify(command);
-      case 'export':
-        if (command.down) throw onlyForParent('export --down');
-        return await store.export(command.file, (await store.currency()) ?? environment['CURRENCY']);
-      case 'import-toys':
-      case 'import-toys-with-options': {
-        const { list, apply, encoding, listOptions } = command;
-        const report = await importToys(() => store.leading('catalog'), {
-          list: Buffer.from(list, 'base64'),
-          apply,
-          encoding,
-          listOptions,
-        });
-        return { ...report, currency: (await store.currency()) ?? environment['CURRENCY'] };
-      }
-      case 'export-toys':
-        return await exportToys(() => store.leading('catalog'));
-      case 'correct-toy':
-        return await correctToy(() => store.leading('catalog'), command.correction);
-      default:
-        throw onlyForParent(command.kind);
+  switch (command.kind) {
+    case 'status':
+      return await store.condition();
+    case 'verify':
+      return await store.verify(command);
+    case 'export':
+      if (command.down) throw onlyForParent('export --down');
+      return await store.export(command.file, (await store.currency()) ?? environment['CURRENCY']);
+    case 'import-toys':
+    case 'import-toys-with-options': {
+      const { list, apply, encoding, listOptions } = command;
+      const report = await importToys(() => store.leading('catalog'), {
+        list: Buffer.from(list, 'base64'),
+        apply,
+        encoding,
+        listOptions,
+      });
+      return { ...report, currency: (await store.currency()) ?? environment['CURRENCY'] };
     }
-  } finally {
-    await store.close();
+    case 'export-toys':
+      return await exportToys(() => store.leading('catalog'));
+    case 'correct-toy':
+      return await correctToy(() => store.leading('catalog'), command.correction);
+    default:
+      throw onlyForParent(command.kind);
   }
 }
 
@@ -193,7 +189,7 @@ class MemberStore {
     );
   }
 
-  close(): Promise<void> {
+  [Symbol.asyncDispose](): Promise<void> {
     return this.peers.close();
   }
 
