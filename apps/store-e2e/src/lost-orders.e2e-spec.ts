@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
@@ -12,7 +11,7 @@ import { labMain, startLab } from './lab-up.js';
 import { namedBlock } from './named-block.js';
 import { until } from './store-under-test.js';
 
-const checkout = fileURLToPath(new URL('../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../');
 const replicas = ['order-1', 'order-2', 'order-3'];
 const noteWithRows = 'Thanks\n900,tux,1,\n901,"';
 const limitMs = 600_000;

@@ -2,11 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 
-const committed = fileURLToPath(new URL('../../../docs/reference', import.meta.url));
-const generator = fileURLToPath(new URL('../dist/reference/main.js', import.meta.url));
+const committed = join(import.meta.dirname, '../../../docs/reference');
+const generator = join(import.meta.dirname, '../dist/reference/main.js');
 const read = (folder: string, page: string): string =>
   readFileSync(join(folder, page), 'utf8').replaceAll('\r\n', '\n');
 

@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-export const workspace: string = fileURLToPath(new URL('../../../', import.meta.url));
+export const workspace: string = join(import.meta.dirname, '../../../');
 
 /** Lists paths recursively. Skips generated folders, in which other tests create and delete files concurrently. */
 function pathsIn(folder: string): string[] {

@@ -2,12 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { withPlantedCopy } from '../planted-build.js';
 import type { PlantedBug } from '../scenarios/scenario.js';
 
-const library = fileURLToPath(new URL('../../../../libs/cache', import.meta.url));
+const library = join(import.meta.dirname, '../../../../libs/cache');
 const jest = createRequire(import.meta.url).resolve('jest/bin/jest');
 const timeoutMs = 900_000;
 

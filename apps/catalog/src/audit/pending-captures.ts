@@ -10,7 +10,7 @@ export class PendingCaptures {
   private readonly captures = new Map<string, Uint8Array>();
 
   add(id: string, capture: () => Uint8Array): void {
-    const storedBytes = [...this.captures.values()].reduce((sum, { length }) => sum + length, 0);
+    const storedBytes = this.captures.values().reduce((sum, { length }) => sum + length, 0);
     if (storedBytes >= storedBytesMax)
       throw new ProblemError('conflict', 'Too many exports are running. Retry when one has finished.');
     this.captures.set(id, capture());

@@ -2,7 +2,6 @@ import { createHook } from 'node:async_hooks';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { jsonPost } from '@toystore/cluster/testing';
@@ -91,7 +90,7 @@ describe('the currency of the prices in a toy list (CSV)', () => {
   });
 
   it.each(['EUR', 'JPY'])('never fails a first start in %s with the sample list', async (currency) => {
-    const sample = fileURLToPath(new URL('../../../../data/toys.csv', import.meta.url));
+    const sample = join(import.meta.dirname, '../../../../data/toys.csv');
 
     const app = await start({ CURRENCY: currency, TOYS_CSV: sample });
 

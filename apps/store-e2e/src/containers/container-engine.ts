@@ -2,7 +2,6 @@ import { execFile, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { MachineNetwork } from '../three-machines/network-namespaces.js';
 import { until } from '../store-under-test.js';
@@ -72,7 +71,7 @@ export class ContainerEngine {
 
   /** Builds the repository's image on a base image that is made from this machine's own programs. */
   async build(name: string, checkout: string): Promise<void> {
-    await run('sh', [fileURLToPath(new URL('make-base-image.sh', import.meta.url))], { env: this.env });
+    await run('sh', [join(import.meta.dirname, 'make-base-image.sh')], { env: this.env });
     const base = ['--build-arg=NODE_IMAGE=localhost/base', '--build-arg=BASE_IMAGE=localhost/slim'];
     const args = ['build', '--isolation=chroot', '--layers=false', ...base, '--tag', name, checkout];
     // The build runs on the host network, because npm cannot reach a registry from the test network.

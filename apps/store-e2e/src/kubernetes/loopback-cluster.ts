@@ -3,14 +3,13 @@ import { randomInt } from 'node:crypto';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { RunningProgram } from '@toystore/harness';
 import { until } from '../store-under-test.js';
 import type { KubernetesObject } from './manifest.js';
 import { type Pod, Pods, portOf } from './pods.js';
 
-export const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+export const checkout = join(import.meta.dirname, '../../../../');
 
 /** What the container image contributes to a pod, in addition to the manifest. */
 export interface Image {

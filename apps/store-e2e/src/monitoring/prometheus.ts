@@ -2,12 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { freePort } from '@quorumkit/leader/testing';
 import { RunningProgram } from '@toystore/harness';
 
 /** The monitoring configuration files that operators copy. */
-export const monitoringFolder = fileURLToPath(new URL('../../../../docs/monitoring/', import.meta.url));
+export const monitoringFolder = join(import.meta.dirname, '../../../../docs/monitoring/');
 /** Whether Prometheus is installed. On Debian, install it with `apt-get install prometheus`. */
 export const hasPrometheus = spawnSync('prometheus', ['--version']).status === 0;
 

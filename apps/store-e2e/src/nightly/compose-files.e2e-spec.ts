@@ -2,7 +2,6 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { namedBlock } from '../named-block.js';
 import { Manual } from '../three-machines/manual.js';
@@ -16,7 +15,7 @@ interface Service {
   readonly logging?: unknown;
 }
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 /** `docker-compose config` needs no container engine, so DOCKER_HOST deliberately points to /dev/null. */
 const withoutEngine = { PATH: process.env['PATH'], DOCKER_HOST: 'unix:///dev/null' };
 

@@ -1,7 +1,6 @@
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { backupScript, backupsIn, modeOf } from '../backup-script.js';
 import { canRunContainers, ContainerEngine, ulimits } from '../containers/container-engine.js';
@@ -10,7 +9,7 @@ import { until } from '../store-under-test.js';
 import { Manual } from '../three-machines/manual.js';
 import { canCreateNamespaces, MachineNetwork } from '../three-machines/network-namespaces.js';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 const address = '10.0.0.1';
 const client = ['node', 'apps/client/dist/main.js', '--no-out', '--requests', '20', '--prob', '0.5'];
 /** `current` is built from the checkout, and `used` is the name that the manual gives it. */

@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { type ClusterView, parseDto, ProblemDetails } from '@toystore/contracts';
 import { type AcknowledgedOrder, parseOrderRecords } from '@toystore/lab';
@@ -20,7 +19,7 @@ import { canCreateNamespaces, MachineNetwork } from '../three-machines/network-n
 jest.setTimeout(300_000);
 
 const nginx = '/usr/sbin/nginx';
-const shippedFile = fileURLToPath(new URL('../../../../docs/store/nginx.conf', import.meta.url));
+const shippedFile = join(import.meta.dirname, '../../../../docs/store/nginx.conf');
 const orphanGuard = new URL('../../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href;
 const machines = [1, 2, 3];
 const kinds = ['order', 'catalog', 'frontend'];

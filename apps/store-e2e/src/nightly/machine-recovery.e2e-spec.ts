@@ -1,6 +1,5 @@
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { namedBlock } from '../named-block.js';
 import { until } from '../store-under-test.js';
@@ -9,7 +8,7 @@ import { ImpatientShoppers } from '../three-machines/impatient-shoppers.js';
 import { canCreateNamespaces } from '../three-machines/network-namespaces.js';
 
 /** An export of a store on one machine, with 32 orders. */
-const laptopExport = fileURLToPath(new URL('../../fixtures/export-1.toystore', import.meta.url));
+const laptopExport = join(import.meta.dirname, '../../fixtures/export-1.toystore');
 
 const isPossible = await canCreateNamespaces();
 if (!isPossible) console.warn('NO NETWORK NAMESPACES: recovery is not tested here. That takes root and iproute2.');

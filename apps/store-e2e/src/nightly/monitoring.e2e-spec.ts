@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
@@ -12,7 +11,7 @@ import { runRunbookCommand, Runbook } from '../monitoring/runbook.js';
 const run = promisify(execFile);
 const runbook = new Runbook();
 const read = (file: string): Promise<string> => readFile(join(monitoringFolder, file), 'utf8');
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
@@ -27,13 +26,13 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   );
 
   it('the alert rules fire only when an operator has to act, as the cases in alerts.test.yml specify', async () => {
-    const tests = fileURLToPath(new URL('../monitoring/alerts.test.yml', import.meta.url));
+    const tests = join(import.meta.dirname, '../monitoring/alerts.test.yml');
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
   });
 
   it('the job alerts in job-alerts.yml fire as the cases in job-alerts.test.yml specify', async () => {
-    const tests = fileURLToPath(new URL('../monitoring/job-alerts.test.yml', import.meta.url));
+    const tests = join(import.meta.dirname, '../monitoring/job-alerts.test.yml');
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
   });

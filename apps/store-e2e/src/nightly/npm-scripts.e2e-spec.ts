@@ -2,10 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 
-const workspace = fileURLToPath(new URL('../../../../', import.meta.url));
+const workspace = join(import.meta.dirname, '../../../../');
 const readJson = <T>(...path: string[]) => JSON.parse(readFileSync(join(workspace, ...path), 'utf8')) as T;
 
 describe('the npm scripts', () => {

@@ -2,14 +2,13 @@ import { exec } from 'node:child_process';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@toystore/harness';
 import { type RunningLab, startLab } from '../lab-up.js';
 import { namedBlock } from '../named-block.js';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 /** Matches the documented commands that need a deployment on three machines. This test skips them. */
 const needsThreeMachines = /\/etc\/toystore/;
 

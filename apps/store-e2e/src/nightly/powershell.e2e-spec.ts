@@ -2,13 +2,12 @@ import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import { startLab } from '../lab-up.js';
 import { namedBlock } from '../named-block.js';
 
-const workspace = fileURLToPath(new URL('../../../../', import.meta.url));
+const workspace = join(import.meta.dirname, '../../../../');
 const env = { ...process.env, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off', NO_COLOR: '1' };
 const hasPowerShell = spawnSync('pwsh', ['--version'], { env }).status === 0;
 if (!hasPowerShell) console.warn('The PowerShell commands of the manual are not tested: pwsh is not on the PATH.');

@@ -1,11 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment, machines } from '../three-machines/deployment.js';
 import { canCreateNamespaces } from '../three-machines/network-namespaces.js';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 
 const isPossible = await canCreateNamespaces();
 if (!isPossible)

@@ -1,13 +1,12 @@
 import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { canRunContainers, ContainerEngine } from '../containers/container-engine.js';
 import { until } from '../store-under-test.js';
 import { canCreateNamespaces, MachineNetwork } from '../three-machines/network-namespaces.js';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 /** Unlike Docker, Podman would otherwise mount a writable /tmp. */
 const restricted = '--read-only --read-only-tmpfs=false --user 123456:0';
 const command = `docker run --rm ${restricted} --entrypoint toystore`;

@@ -4,7 +4,6 @@ import { createWriteStream } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { entriesBehind, type StatusReport, type VerifyReport } from '@toystore/lab';
 import { labMain } from '../lab-up.js';
 import { namedBlock } from '../named-block.js';
@@ -12,7 +11,7 @@ import { until } from '../store-under-test.js';
 import { Manual } from './manual.js';
 import { MachineNetwork } from './network-namespaces.js';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 const serviceNames = ['order', 'catalog', 'frontend'];
 
 /** The machines of a store. The network has one more place, for a machine that replaces a failed one. */

@@ -1,9 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 const unitPath = '/etc/systemd/system/toystore@.service';
 const secret = 'a-secret-that-all-machines-of-this-test-share';
 const sourceOf = (path: string): string => join(checkout, 'docs/three-machines', basename(path));

@@ -3,12 +3,11 @@ import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import { isAlive, startLab } from '../lab-up.js';
 
-const workspace = fileURLToPath(new URL('../../../../', import.meta.url));
+const workspace = join(import.meta.dirname, '../../../../');
 
 describe("the README's tour", () => {
   it('works when its commands are pasted, and Ctrl-C leaves no process behind [needs a POSIX shell]', async () => {

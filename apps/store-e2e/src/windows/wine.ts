@@ -4,9 +4,8 @@ import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'no
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkout = join(import.meta.dirname, '../../../../');
 /** The folder of a Windows build of Node.js, with node.exe and npm.cmd. */
 const windowsNode = process.env['WINDOWS_NODE'] ?? '';
 

@@ -109,7 +109,7 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: F
   // Each table becomes an invalidation group, and an entry over `groupsPerEntryMax` is not stored. A load that reads
   // many tables therefore depends on `anyTable` instead. Half of the limit is left for the application's groups.
   if (tables.size > groupsPerEntryMax / 2) {
-    const firstReadAt = [...tables.values()].reduce((one, other) => Math.min(one, other));
+    const firstReadAt = tables.values().reduce((one, other) => Math.min(one, other));
     tables.clear();
     tables.set(anyTable, firstReadAt);
   }

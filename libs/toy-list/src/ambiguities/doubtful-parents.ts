@@ -84,7 +84,7 @@ function unusedReferences(columns: ToyColumns, selection: RowSelection): readonl
     });
     const [first] = suspects;
     // A numeric column needs stronger evidence, because a number such as an age often equals a row's id by chance.
-    const isNumeric = [...references.keys()].every((row) => /^\d+$/.test(keyIn(row, offset)));
+    const isNumeric = references.keys().every((row) => /^\d+$/.test(keyIn(row, offset)));
     if (first === undefined || (isNumeric && suspects.length < families.length)) return [];
     const ignore = header.option('ignore', offset);
     // As the product column, a column in which the parent names itself would not mark it as a parent.

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { shellWord } from '../hints/shell-word.js';
 import { isInImage } from './image.js';
 import { installedIn } from './installed-in.js';
@@ -59,7 +58,7 @@ function named(lab: string, client: string): StoreCommands {
   return { lab, up: `${lab} up`, client };
 }
 
-const commandsHere = commandsIn(installedIn(fileURLToPath(import.meta.url)));
+const commandsHere = commandsIn(installedIn(import.meta.filename));
 
 /** The program's name in help texts. */
 export const programName = commandsHere.lab.endsWith(' run lab --') ? 'lab' : 'toystore';

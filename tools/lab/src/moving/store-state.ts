@@ -117,7 +117,7 @@ export class StoreState {
     const surplus = new Map(orders.soldByProduct().map(({ name, quantity }) => [name, quantity]));
     for (const { name, sold } of [...stock.list(), ...stock.listRemoved()])
       surplus.set(name, (surplus.get(name) ?? 0) - sold);
-    return [...surplus.values()].some((units) => units * lead < 0);
+    return surplus.values().some((units) => units * lead < 0);
   }
 
   /** Runs the checks of `verify` that need no running store. Returns the first violation, or undefined if all hold. */

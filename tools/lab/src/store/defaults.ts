@@ -1,8 +1,7 @@
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { installedIn } from '../installation/installed-in.js';
 
-const inCheckout = fileURLToPath(new URL('../../../../data/var', import.meta.url));
+const inCheckout = resolve(import.meta.dirname, '../../../../data/var');
 
 /**
  * The default data folder: `data/var` of this checkout, whatever the working directory is. An installed store uses

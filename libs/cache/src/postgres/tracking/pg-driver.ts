@@ -93,7 +93,7 @@ export class PgDriver {
 
   /** Whether a wrapper may have been out of place at some point since this logical time. */
   wasInterruptedSince(tick: number): boolean {
-    return this.resumedAt > tick || [...this.patches.values()].some(({ isInDoubt }) => isInDoubt);
+    return this.resumedAt > tick || this.patches.values().some(({ isInDoubt }) => isInDoubt);
   }
 
   detach(): void {

@@ -15,6 +15,6 @@ export class SchemasInUse {
 
   /** Returns the PostgreSQL schema of the open log `name`. A name `<group>.<suffix>` also matches the group's log. */
   of(name: string): string | undefined {
-    return [...this.open.values()].find(({ group }) => name === group || name.startsWith(`${group}.`))?.schema;
+    return this.open.values().find(({ group }) => name === group || name.startsWith(`${group}.`))?.schema;
   }
 }

@@ -51,7 +51,7 @@ export class JobsController implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    if (![...this.modules.values()].some((module) => module.hasProvider(LeaderJobs)))
+    if (!this.modules.values().some((module) => module.hasProvider(LeaderJobs)))
       throw new InvalidOptionsError('LeaderJobsModule', [
         'the application has no LeaderModule: import LeaderModule.forRoot() too',
       ]);

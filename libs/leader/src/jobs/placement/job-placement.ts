@@ -73,7 +73,7 @@ export class JobPlacement {
     if (term !== this.term) return;
     this.offers.set(instance, { jobs: offered, at: now });
     const theirs = new Set(offered);
-    const hasMore = theirs.size > jobs.size && [...jobs.keys()].every((name) => theirs.has(name));
+    const hasMore = theirs.size > jobs.size && jobs.keys().every((name) => theirs.has(name));
     if (!canLead || now < this.notBefore || !(hasMore || replica.reluctance !== undefined)) return this.review();
     this.notBefore = now + afterFailureMs;
     handOverLeadership(replica, instance, 'jobs').catch((error: unknown) =>

@@ -87,10 +87,7 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
       .filter((sale) => sale.name === name)
       .reduce((units, sale) => units + sale.quantity, 0);
     if (sum !== sold) world.violate('Adds Up', `${sold} of ${name} count as sold, sales are of ${sum}`);
-    const delivered = [...truth.deliveries.values()].reduce(
-      (sum, each) => sum + (each.name === name ? each.units : 0),
-      0,
-    );
+    const delivered = truth.deliveries.values().reduce((sum, each) => sum + (each.name === name ? each.units : 0), 0);
     if (initial + restocked + delivered - sold !== current || current < 0)
       world.violate('Adds Up', `stock of ${name}: ${initial} + ${restocked} + ${delivered} - ${sold} != ${current}`);
     if (initial !== store.options.stock[name]) world.violate('Adds Up', `${name} began with ${initial}`);
