@@ -117,8 +117,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     process.env['DATABASE_URL'] = server.url;
     // Use a closed local port, so that requests to the leader's URL never leave this machine.
     process.env['LEADER_URL'] = 'http://127.0.0.1:1';
-    let ran = (): void => undefined;
-    const firstRun = new Promise<void>((resolve) => (ran = resolve));
+    const { promise: firstRun, resolve: ran } = Promise.withResolvers<void>();
 
     @Injectable()
     class Reports {

@@ -88,8 +88,7 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
   it('succeeds and invalidates the caches even if its commit outlasts the default proposal timeout, and so does a toy import', async () => {
     const invalidated = watchInvalidations();
     const append = store.append.bind(store);
-    let release = (): void => undefined;
-    const released = new Promise<void>((resolve) => (release = resolve));
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
     jest.spyOn(store, 'append').mockImplementation((batch) => released.then(() => append(batch)));
     const log = catalog.app.get<ReplicatedLog>(replicatedLogToken('catalog'));
     const proposals = jest.spyOn(log, 'propose');

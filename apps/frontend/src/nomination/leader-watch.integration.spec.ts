@@ -63,10 +63,7 @@ describe('LeaderWatch (tracks the leader of the order replicas for the frontend)
 
   it('starts no heartbeat while the previous heartbeat is still running', async () => {
     let beats = 0;
-    let response: () => void = () => undefined;
-    const secondBeat = new Promise<void>((resolve) => {
-      response = resolve;
-    });
+    const { promise: secondBeat, resolve: response } = Promise.withResolvers<void>();
     let release: () => void = () => undefined;
     const { application } = await watch({
       heartbeatIntervalMs: 1,

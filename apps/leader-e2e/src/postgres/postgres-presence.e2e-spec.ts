@@ -23,8 +23,7 @@ import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 
   async function hold(log: SharedLog): Promise<{ readonly presence: Presence; readonly noticed: Promise<void> }> {
     let presence = '';
-    let notice = (): void => undefined;
-    const noticed = new Promise<void>((resolve) => (notice = resolve));
+    const { promise: noticed, resolve: notice } = Promise.withResolvers<void>();
     await log.holdPresence?.((held) => (held === undefined ? notice() : (presence = held)));
     return { presence, noticed };
   }

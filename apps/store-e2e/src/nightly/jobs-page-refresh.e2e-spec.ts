@@ -300,8 +300,7 @@ class Jobs {
     });
 
     it('"Resume" if the user’s own pause takes effect between mousedown and mouseup', async () => {
-      let release = (): void => undefined;
-      const released = new Promise<void>((resolve) => (release = resolve));
+      const { promise: released, resolve: release } = Promise.withResolvers<void>();
       await page.route('**/pause?*', (route) => released.then(() => route.continue()));
       await restOn('Pause: index');
       await click();

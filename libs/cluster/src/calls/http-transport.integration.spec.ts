@@ -136,8 +136,7 @@ describe('AxiosTransport', () => {
       { baseUrl: 'http://127.0.0.1:1', receiver: 'peer' },
     );
   it('reports a call as not sent when its deadline passes while it waits for a connection', async () => {
-    let arrived: () => void = () => undefined;
-    const isBusy = new Promise<void>((resolve) => (arrived = resolve));
+    const { promise: isBusy, resolve: arrived } = Promise.withResolvers<void>();
     const peer = new LoopbackPeer(() => {
       arrived();
       return { kind: 'stay_silent' };

@@ -12,8 +12,7 @@ const isFinal = ({ outcome }: JobRow): boolean => ['done', 'failed', 'interrupte
 /** A job whose wrapper holds the first attempt until `release` is called. */
 function heldJob(options: LeaderCronOptions, usesSignal: boolean) {
   const events: string[] = [];
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   class Work {
     @AroundJob()
     async hold({ attempt }: JobAttempt, next: () => Promise<void>) {

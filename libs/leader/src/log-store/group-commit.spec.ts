@@ -65,8 +65,7 @@ describe('group commit in FileLogStore', () => {
 
   it('merges writers that start during an fsync with the earlier writers, so that all of them share each later commit', async () => {
     const { store, files, groups } = await openStore();
-    let release: () => void = () => undefined;
-    const held = new Promise<void>((resolve) => (release = resolve));
+    const { promise: held, resolve: release } = Promise.withResolvers<void>();
     let index = 0;
     const appenders = (): Promise<void>[] =>
       Array.from({ length: 16 }, async () => {
@@ -91,10 +90,8 @@ describe('group commit in FileLogStore', () => {
 
   it('acknowledges no append before the fsync that covers it has completed', async () => {
     const { store, files } = await openStore();
-    let endSync: () => void = () => undefined;
-    const sync = new Promise<void>((resolve) => (endSync = resolve));
-    let syncStarted: () => void = () => undefined;
-    const started = new Promise<void>((resolve) => (syncStarted = resolve));
+    const { promise: sync, resolve: endSync } = Promise.withResolvers<void>();
+    const { promise: started, resolve: syncStarted } = Promise.withResolvers<void>();
     files.plan = ({ operation, path }) => {
       if (operation !== 'syncData' || !path.endsWith('.wal')) return undefined;
       syncStarted();

@@ -23,8 +23,7 @@ async function setUp() {
   const files = new FaultyFileOps(nodeFileOps);
   const conditions: StoreCondition[] = [];
   const failures: Error[] = [];
-  let reportMissing: (condition: 'missing') => void = () => undefined;
-  const missing = new Promise<'missing'>((resolve) => (reportMissing = resolve));
+  const { promise: missing, resolve: reportMissing } = Promise.withResolvers<'missing'>();
   const store = new FileLogStore({
     dataDir: folder,
     files,

@@ -13,8 +13,7 @@ const reading = (pid: number, waits: number): CacheWaits => ({
 describe("watchingCacheWaits, which polls the catalog's invalidation wait metrics during a chaos run", () => {
   it('keeps the last sample of every catalog process, including a sample taken after the run', async () => {
     const responses = [reading(1, 3), reading(1, 4), undefined];
-    let polledOften: () => void = () => undefined;
-    const polled = new Promise<void>((resolve) => (polledOften = resolve));
+    const { promise: polled, resolve: polledOften } = Promise.withResolvers<void>();
     let isOver = false;
     const cacheWaits = (): Promise<CacheWaits | undefined> => {
       if (isOver) return Promise.resolve(reading(2, 9));

@@ -89,8 +89,7 @@ describe('the HTTP control endpoint of the lab (the local process supervisor)', 
 
   it('completes the commands in progress before it closes', async () => {
     let finish: (response: unknown) => void = () => undefined;
-    let begin: () => void = () => undefined;
-    const started = new Promise<void>((resolve) => (begin = resolve));
+    const { promise: started, resolve: begin } = Promise.withResolvers<void>();
     await runLab(() => {
       begin();
       return new Promise((resolve) => (finish = resolve));

@@ -58,8 +58,7 @@ describe('Restock (the periodic job that refills sold-out products)', () => {
 
   it('skips a run while the previous run is still in progress', async () => {
     const { restock, proposals, catalog } = shop({ tux: 0 });
-    let release = (): void => undefined;
-    const held = new Promise<void>((resolve) => (release = resolve));
+    const { promise: held, resolve: release } = Promise.withResolvers<void>();
     catalog.beforeInvalidation = () => held;
     const first = restock.round(100);
 

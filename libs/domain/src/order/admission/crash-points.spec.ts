@@ -171,10 +171,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
   it('does not cause a second sale when both leaders send the same unfinished order to the catalog', async () => {
     const setup = await groupOfThree();
     const { catalog, one, two } = setup;
-    let release: () => void = () => undefined;
-    const held = new Promise<void>((resolve) => {
-      release = resolve;
-    });
+    const { promise: held, resolve: release } = Promise.withResolvers<void>();
     catalog.at = async (point, batch): Promise<CatalogFault> => {
       if (point === 'debit.arrived' && batch.term === 2) await held;
       return 'go on';

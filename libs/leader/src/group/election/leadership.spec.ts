@@ -29,8 +29,7 @@ function setUp(hooks: Partial<LeadershipHooks> = {}) {
 
 /** A promise to be resolved by hand. */
 function gate(): { readonly open: () => void; readonly passed: Promise<void> } {
-  let open = (): void => undefined;
-  const passed = new Promise<void>((resolve) => (open = resolve));
+  const { promise: passed, resolve: open } = Promise.withResolvers<void>();
   return { open, passed };
 }
 

@@ -95,8 +95,7 @@ describe('an @AroundJob wrapper', () => {
 
   it('wraps an unrecorded cron job and a requested run under LeaderTestingModule', async () => {
     const seen = new Set<unknown>();
-    let ticked = nothing;
-    const tick = new Promise<void>((resolve) => (ticked = resolve));
+    const { promise: tick, resolve: ticked } = Promise.withResolvers<void>();
     const providers = [
       named,
       provider(LeaderCron('0 0 1 6 *', report), () => seen.add(storage.getStore())),

@@ -109,8 +109,7 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
     const worker = await startWorker();
     const log = engine.open('main');
     const { read } = log;
-    let openGate = (): void => undefined;
-    const gate = new Promise<void>((resolve) => (openGate = resolve));
+    const { promise: gate, resolve: openGate } = Promise.withResolvers<void>();
     // Delay only the reads with which an instance tails the log. They request several records at a time.
     log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
     const { jobs } = await start({ lead: false }, await freePort());

@@ -62,8 +62,7 @@ async function storeRequests(engine: SharedLogEngine, count: number): Promise<vo
 
 /** Holds back the reads with which a member replays the group's log, until `release` is called. */
 function withHeldReplay(engine: SharedLogEngine) {
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const counts = { requestReads: 0 };
   const open: SharedLogEngine['open'] = (name) => {
     const log = engine.open(name);

@@ -201,10 +201,8 @@ describe('takeFolderLock, which locks a data directory for one process,', () => 
     const machine = new Machine();
     await machine.take(11);
     machine.dead.add(11);
-    let wake: () => void = () => undefined;
-    const asleep = new Promise<void>((resolve) => (wake = resolve));
-    let isAsleep: () => void = () => undefined;
-    const fellAsleep = new Promise<void>((resolve) => (isAsleep = resolve));
+    const { promise: asleep, resolve: wake } = Promise.withResolvers<void>();
+    const { promise: fellAsleep, resolve: isAsleep } = Promise.withResolvers<void>();
     const sleepy = new FaultyFileOps(machine.disk, ({ operation, ofOperation }) => {
       if (operation !== 'create' || ofOperation > 1) return undefined;
       isAsleep();

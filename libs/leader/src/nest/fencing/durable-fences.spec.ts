@@ -143,8 +143,7 @@ describe('DurableFences, which persists the highest fencing token (term) seen,',
 
 /** A disk whose syncs wait until they are released. */
 function heldSyncs(): { readonly files: FaultyFileOps; readonly release: () => void } {
-  let release = (): void => undefined;
-  const until = new Promise<void>((resolve) => (release = resolve));
+  const { promise: until, resolve: release } = Promise.withResolvers<void>();
   const files = new FaultyFileOps(new SimulatedDisk(), ({ operation }) =>
     operation === 'syncData' ? { kind: 'delay', until } : undefined,
   );

@@ -19,19 +19,8 @@ import { ManualClock } from '../../testing/manual-clock.js';
 import { electionToken } from '../tokens.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
 
-let bootstrap: PromiseWithResolvers;
+let bootstrap: PromiseWithResolvers<void>;
 const events: string[] = [];
-
-interface PromiseWithResolvers {
-  readonly promise: Promise<void>;
-  readonly resolve: () => void;
-}
-
-function gate(): PromiseWithResolvers {
-  let resolve: () => void = () => undefined;
-  const promise = new Promise<void>((opened) => (resolve = opened));
-  return { promise, resolve };
-}
 
 /** Stands for a resource, such as a connection pool, that must not be destroyed before leadership has ended. */
 @Injectable()
@@ -79,7 +68,7 @@ afterEach(async () => {
 });
 
 async function newApplication(clock: ManualClock, options: ProcessOptions = {}): Promise<INestApplication> {
-  bootstrap = gate();
+  bootstrap = Promise.withResolvers();
   events.length = 0;
 
   @Module({

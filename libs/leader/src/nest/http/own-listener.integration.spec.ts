@@ -112,8 +112,7 @@ describe('a worker with listen whose server opens only after the startup', () =>
   async function startSlowly(url: string) {
     const engine = memoryEngine();
     const errors: string[] = [];
-    let open = (): void => undefined;
-    const opened = new Promise<void>((resolve) => (open = resolve));
+    const { promise: opened, resolve: open } = Promise.withResolvers<void>();
     const worker = await startWorker(
       {
         members: `a=${url}`,
