@@ -21,12 +21,9 @@ export class ResponseChanges {
 
   /** Names the changed headers, except for those in `allowed` that were given a value of their own. */
   headersBeyond(allowed: readonly string[]): readonly string[] {
-    return this.changed().flatMap(([name, value]) => {
-      const earlier = this.before.get(name);
-      // The earlier part of a list may belong to this request's client.
-      const isAppended = earlier !== undefined && String(value).startsWith(`${String(earlier)},`);
-      return allowed.includes(name) && value !== undefined && !isAppended ? [] : name;
-    });
+    return this.changed()
+      .filter(([name, value]) => !allowed.includes(name) || !this.isOwnValue(name, value))
+      .map(([name]) => name);
   }
 
   headers(): StoredHeaders | undefined {
@@ -38,6 +35,13 @@ export class ResponseChanges {
     const { response } = this;
     if (this.hasStatus()) response.status = this.statusBefore;
     for (const [name] of this.changed()) response.setHeader(name, this.before.get(name));
+  }
+
+  /** A value that extends the earlier one is not the header's own, because that part may belong to this client. */
+  private isOwnValue(name: string, value: HeaderValue | undefined): boolean {
+    if (value === undefined) return false;
+    const earlier = this.before.get(name);
+    return earlier === undefined || !String(value).startsWith(`${String(earlier)},`);
   }
 
   private changed(): readonly [name: string, value: HeaderValue | undefined][] {

@@ -1,6 +1,7 @@
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import type { LoadResult, RetentionOptions } from '../core/coherent-cache.js';
 import { floorOf } from '../core/floors.js';
+import { groupChangedSince } from '../core/recent-changes.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { TrackedLoad } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
@@ -89,4 +90,9 @@ function retentionOf(
     ttlMs: Math.min(inheritedTtlMs, config.ttlMs),
     negativeTtlMs: Math.min(inheritedTtlMs, keep?.negativeTtlMs ?? Infinity),
   };
+}
+
+/** Whether the load read a table, for example in a guard, before that table's latest write. */
+export function hasReadOutdatedData({ groupsReadAt }: PerformedLoad, { state }: CacheRuntime): boolean {
+  return [...(groupsReadAt ?? [])].some(([group, readAt]) => groupChangedSince(state.changes, readAt, [group]));
 }

@@ -4,11 +4,9 @@ import { baseOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
-import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import type { CacheStore } from './cache-store.js';
 import { compareResults, compareWithError, inconclusive, statusOf, type Comparison } from './difference.js';
-import { performLoad, type PerformedLoad } from './perform-load.js';
+import { hasReadOutdatedData, performLoad } from './perform-load.js';
 import type { ReadRequest } from './read-request.js';
 import type { Payload } from './response/payload.js';
 import { destroyBody } from './response/streamed-body.js';
@@ -37,7 +35,8 @@ export async function compareWithLoad(
   const { fillTimeoutMs } = runtime.config;
   const signal = fillTimeoutMs === undefined ? new AbortController().signal : AbortSignal.timeout(fillTimeoutMs);
   const comparison = await performLoad(runtime, request, signal).then(
-    (fresh) => compareWithFresh(runtime, entry, fresh),
+    // A load that read outdated data may be older than the entry.
+    (fresh) => (hasReadOutdatedData(fresh, runtime) ? inconclusive : compareResults(entry, fresh)),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);
       if (needsHandlerNext(error, request) && heldUnder(runtime.state, key) === entry) remove(runtime.state, key);
@@ -56,20 +55,6 @@ function needsHandlerNext(error: unknown, { terms }: ReadRequest): boolean {
   if ((terms.keep?.staleIfErrorMs ?? 0) > 0) return false;
   // An exception filter may turn an error without a status into a 4xx.
   return statusOf(error) === undefined;
-}
-
-/**
- * The comparison is inconclusive if the load read a table, for example in a guard, before that table's latest write.
- * The loaded value is then older than the entry.
- */
-function compareWithFresh(
-  { state }: Pick<CacheStore, 'state'>,
-  entry: Entry<Payload>,
-  fresh: PerformedLoad,
-): Comparison {
-  const reads = [...(fresh.groupsReadAt ?? [])];
-  const isOutdated = reads.some(([group, tick]) => groupChangedSince(state.changes, tick, [group]));
-  return isOutdated ? inconclusive : compareResults(entry, fresh);
 }
 
 /**
