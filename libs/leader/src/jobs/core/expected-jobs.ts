@@ -30,7 +30,7 @@ const blankJob: JobState = {
 export class ExpectedJobs {
   private readonly changed = new Map<string, RecordedJob>();
   private readonly keys = new Map<string, number>();
-  /** When each schedule was last stored. What was due for that caller is due here too, even if its clock is ahead. */
+  /** When each schedule was last stored, by the clock of the caller who stored it. */
   private readonly scheduledAt = new Map<string, number>();
 
   constructor(private readonly ledger: JobLedger) {}
@@ -65,13 +65,17 @@ export class ExpectedJobs {
   /** Returns the running attempt, or else the oldest waiting run, or else a run that is due but not recorded yet. */
   currentRunOf(target: JobTarget, now: number): Pick<StoredRow, 'dueAt' | 'key'> | undefined {
     const draft = this.draftOf(target, now);
-    const { state, nextDueAt: first } = draft;
+    const { state } = draft;
     const row = runningRowOf(state) ?? state.open.toSorted((one, other) => one.dueAt - other.dueAt)[0];
     if (row !== undefined) return { dueAt: row.dueAt, key: row.key };
-    const isDropped = draft.isPaused && !(draft.isHeld && draft.isOnce);
-    const through = draft.isOnce ? Math.max(now, this.scheduledAt.get(recordName(target)) ?? now) : now;
-    if (first > through || isDropped || state.problem !== undefined) return undefined;
-    return { dueAt: lastDueTime(draft.calendar, { first, through }) };
+    if (dropsDueRuns(draft) || state.problem !== undefined) return undefined;
+    const [first, through] = [draft.nextDueAt, draft.isOnce ? this.latestKnownTime(target, now) : now];
+    return first > through ? undefined : { dueAt: lastDueTime(draft.calendar, { first, through }) };
+  }
+
+  /** A one-off run that was due for the caller who stored it is due here too, even if that caller's clock is ahead. */
+  private latestKnownTime(target: JobTarget, now: number): number {
+    return Math.max(now, this.scheduledAt.get(recordName(target)) ?? now);
   }
 
   private draftOf(target: JobTarget, now: number): JobDraft {
@@ -87,4 +91,9 @@ export class ExpectedJobs {
   private recordOf(name: string): RecordedJob | undefined {
     return this.changed.get(name) ?? this.ledger.jobs.get(name);
   }
+}
+
+/** A pause drops the runs that become due, except that a pause with `hold` keeps a one-off run. */
+function dropsDueRuns({ isPaused, isHeld, isOnce }: JobDraft): boolean {
+  return isPaused && !(isHeld && isOnce);
 }
