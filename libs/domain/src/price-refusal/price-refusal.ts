@@ -35,3 +35,13 @@ export function refusedPriceIn(placeholder: Pick<KeyedOrder, 'fingerprint'>): nu
 export function standsFor(placeholder: Pick<KeyedOrder, 'fingerprint'>, fingerprint: string): boolean {
   return fingerprint.startsWith(placeholder.fingerprint.slice(0, keptDigits));
 }
+
+/** Returns the refused unit price if a stored rejection is that of the placeholder for the order with `fingerprint`. */
+export function refusedPriceFor(
+  rejected: { readonly fingerprint: string; readonly reason: string },
+  fingerprint: string,
+): number | undefined {
+  return rejected.reason === 'unknown_product' && standsFor(rejected, fingerprint)
+    ? refusedPriceIn(rejected)
+    : undefined;
+}

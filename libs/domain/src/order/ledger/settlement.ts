@@ -1,4 +1,4 @@
-import { refusedPriceIn, standsFor } from '../../price-refusal/price-refusal.js';
+import { refusedPriceFor } from '../../price-refusal/price-refusal.js';
 
 export type RejectionReason = 'insufficient_stock' | 'unknown_product';
 
@@ -33,8 +33,7 @@ export function verdictFor(
 ): Verdict | undefined {
   const { settlement } = finished;
   if (finished.fingerprint === fingerprint) return settlement;
-  const mayBePlaceholder = settlement.kind === 'refused' && settlement.reason === 'unknown_product';
-  return mayBePlaceholder && standsFor(finished, fingerprint)
-    ? { kind: 'price_refused', priceCents: refusedPriceIn(finished) }
-    : undefined;
+  if (settlement.kind === 'placed') return undefined;
+  const priceCents = refusedPriceFor({ fingerprint: finished.fingerprint, reason: settlement.reason }, fingerprint);
+  return priceCents === undefined ? undefined : { kind: 'price_refused', priceCents };
 }
