@@ -66,7 +66,7 @@ export class Disk {
   }
 
   /** Creates the `LogStore` through which a newly started process uses this disk. */
-  store(listener: DiskListener): LogStore {
+  logStore(listener: DiskListener): LogStore {
     const { process, log } = this;
     const { incarnation } = process;
     this.listener = listener;

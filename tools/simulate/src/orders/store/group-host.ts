@@ -35,7 +35,7 @@ export interface HostedBy {
   /** The id and priority with which this process joins the group, if it is not one of the initial members. */
   readonly joining?: { readonly id: string; readonly priority: number } | undefined;
   readonly clock: Clock;
-  readonly store: LogStore;
+  readonly logStore: LogStore;
   readonly transport: PeerTransport;
   readonly seed: number;
   readonly tuning: GroupTuning;
@@ -58,7 +58,17 @@ export async function hostGroup(hosting: HostedBy, before: (hosted: Hosted) => v
   else await hostModule(hosting, before);
 }
 
-function optionsOf({ group, nodeId, members, joining, clock, store, transport, seed, tuning }: HostedBy): GroupOptions {
+function optionsOf({
+  group,
+  nodeId,
+  members,
+  joining,
+  clock,
+  logStore,
+  transport,
+  seed,
+  tuning,
+}: HostedBy): GroupOptions {
   return {
     name: group,
     nodeId,
@@ -71,7 +81,7 @@ function optionsOf({ group, nodeId, members, joining, clock, store, transport, s
     engine: raft({ ...tuning.raft, seed }),
     limits: tuning.limits,
     clock,
-    logStore: store,
+    logStore,
     transport,
   };
 }

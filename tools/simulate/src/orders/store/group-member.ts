@@ -5,7 +5,7 @@ import { type Hosted, type HostedBy, hostGroup } from './group-host.js';
 import type { Service } from './service.js';
 import type { Store } from './store.js';
 
-interface MemberHosting extends Omit<HostedBy, 'kind' | 'nodeId' | 'clock' | 'store' | 'seed' | 'fatal'> {
+interface MemberHosting extends Omit<HostedBy, 'kind' | 'nodeId' | 'clock' | 'logStore' | 'seed' | 'fatal'> {
   readonly written?: DiskListener['written'];
 }
 
@@ -59,7 +59,7 @@ export abstract class GroupMember<Run extends { readonly hosted: Hosted }> imple
         kind: store.options.host,
         nodeId: this.name,
         clock: process.clock(),
-        store: this.disk.store({
+        logStore: this.disk.logStore({
           written,
           condition: (condition) => {
             if (condition === 'full') store.count('disk was full');
