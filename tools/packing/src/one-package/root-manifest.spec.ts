@@ -14,7 +14,8 @@ describe('the root package, as installed from git', () => {
   it('declares every dependency of the bundled workspace packages, with a range that satisfies all of them', () => {
     const toWrite = needed.flatMap(([name, ranges]) => {
       const range = manifest.dependencies?.[name];
-      const isTaken = range !== undefined && [...ranges].every((declared) => subset(range, declared));
+      const isTaken =
+        range !== undefined && [...ranges].every((declared) => range === declared || subset(range, declared));
       return isTaken ? [] : [`"${name}": "${[...ranges].join(' and ')}" into the dependencies of /package.json`];
     });
 
