@@ -24,11 +24,15 @@ const service = /(frontend|order|catalog)[/\\](?:dist|bundle)[/\\]main\.js$/.exe
 
 if (service !== undefined) {
   const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-http');
-  const { resourceFromAttributes } = await import('@opentelemetry/resources');
-  const { BatchSpanProcessor, NodeTracerProvider } = await import('@opentelemetry/sdk-trace-node');
+  const { startNodeSdk } = await import('@opentelemetry/sdk-node');
+  const { BatchSpanProcessor } = await import('@opentelemetry/sdk-trace');
 
-  new NodeTracerProvider({
-    resource: resourceFromAttributes({ 'service.name': service, 'process.pid': process.pid }),
-    spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter(), { scheduledDelayMillis: 500 })],
-  }).register();
+  startNodeSdk({
+    resourceAttributes: { 'service.name': service, 'process.pid': process.pid },
+    spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter(), scheduledDelayMillis: 500 })],
+    // By default, the SDK would also send metrics, logs, and details of the host and the command line.
+    metricReaders: [],
+    logRecordProcessors: [],
+    resourceDetectors: [],
+  });
 }

@@ -1,9 +1,13 @@
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { copyFile, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 import { monitoringFolder } from '../monitoring/prometheus.js';
@@ -27,6 +31,9 @@ interface Export {
   }[];
 }
 
+/** The encoding omits a list that is empty. */
+const emptyLists = { attributes: [], links: [] };
+
 const spans: Span[] = [];
 const collector = createServer((request, response) => {
   let body = '';
@@ -35,7 +42,7 @@ const collector = createServer((request, response) => {
     for (const { resource, scopeSpans } of (JSON.parse(body) as Export).resourceSpans) {
       const service = resource.attributes.find(({ key }) => key === 'service.name')?.value.stringValue;
       for (const span of scopeSpans.flatMap((scope) => scope.spans))
-        spans.push({ ...span, name: `${service} ${span.name}` });
+        spans.push({ ...emptyLists, ...span, name: `${service} ${span.name}` });
     }
     response.end('{}');
   });
@@ -49,14 +56,21 @@ const spanPaths = [
   [...toLeader, 'order record', 'order propose orders'],
 ];
 
+const recipe = join(monitoringFolder, 'tracing.mjs');
+
+function startTracedStore(preloaded: string, variables: Record<string, string> = {}): Promise<StoreUnderTest> {
+  const env = {
+    NODE_OPTIONS: `--import ${pathToFileURL(preloaded).href}`,
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+    ...variables,
+  };
+  return startStoreUnderTest({ stock: 1_000_000, env });
+}
+
 let tested: StoreUnderTest;
 beforeAll(async () => {
   await once(collector.listen(0, '127.0.0.1'), 'listening');
-  const env = {
-    NODE_OPTIONS: `--import ${pathToFileURL(join(monitoringFolder, 'tracing.mjs')).href}`,
-    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
-  };
-  tested = await startStoreUnderTest({ stock: 1_000_000, env });
+  tested = await startTracedStore(recipe);
 });
 afterAll(async () => {
   await tested.stop();
@@ -64,12 +78,10 @@ afterAll(async () => {
 });
 
 /** Sends an order with a new `traceparent` header, and resolves to the parent span id in that header. */
-async function order(): Promise<string> {
+async function order({ store } = tested, traceFlags = '01'): Promise<string> {
   const spanId = randomBytes(8).toString('hex');
-  const headers = { 'content-type': 'application/json', traceparent: `00-${spanId}${spanId}-${spanId}-01` };
-  await (
-    await fetch(`${tested.store.url}/orders`, { method: 'POST', headers, body: '{"name":"tux","quantity":1}' })
-  ).text();
+  const headers = { 'content-type': 'application/json', traceparent: `00-${spanId}${spanId}-${spanId}-${traceFlags}` };
+  await (await fetch(`${store.url}/orders`, { method: 'POST', headers, body: '{"name":"tux","quantity":1}' })).text();
   return spanId;
 }
 
@@ -112,4 +124,26 @@ it('each order in a batch has its own OpenTelemetry trace, which links to the sp
     rounds.push(await Promise.all(Array.from({ length: 8 }, () => order())));
     return rounds.some((orders) => orders.every(isWhole) && orders.some(sharesSale));
   });
+});
+
+it('a copy of tracing.mjs with the newest packages that it imports samples as OTEL_TRACES_SAMPLER says', async () => {
+  const folder = await mkdtempDisposable(join(tmpdir(), 'toystore-tracing-'));
+  const copy = join(folder.path, 'tracing.mjs');
+  let sampling: StoreUnderTest | undefined;
+  try {
+    await copyFile(recipe, copy);
+    await writeFile(join(folder.path, 'package.json'), '{}');
+    const packages = (await readFile(copy, 'utf8')).match(/(?<=import\(')[^']+/g) ?? [];
+    await promisify(execFile)('npm', ['install', '--ignore-scripts', ...packages], { cwd: folder.path });
+    sampling = await startTracedStore(copy, { OTEL_TRACES_SAMPLER: 'traceidratio', OTEL_TRACES_SAMPLER_ARG: '1' });
+    const orders: string[] = [];
+
+    await until('an order that its client did not sample has a whole trace', async () => {
+      orders.push(await order(sampling, '00'));
+      return orders.some(isWhole);
+    });
+  } finally {
+    await sampling?.stop();
+    await folder.remove();
+  }
 });

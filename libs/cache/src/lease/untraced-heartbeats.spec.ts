@@ -1,15 +1,17 @@
 import { expect, it } from '@jest/globals';
-import { propagation, ROOT_CONTEXT } from '@opentelemetry/api';
-import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
+import { context, propagation, ROOT_CONTEXT } from '@opentelemetry/api';
+import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import { TracerProvider } from '@opentelemetry/sdk-trace';
 
 import type { HttpCaller } from '../calls/http-caller.js';
 import { createSubscriberInMemory } from '../testing/callers-in-memory.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
 it('lease renewal requests record no tracing span, either in the subscribing cache or in the data owner', async () => {
-  const provider = new NodeTracerProvider();
-  provider.register();
-  const tracer = provider.getTracer('instrumentation');
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+  const tracer = new TracerProvider().getTracer('instrumentation');
   const recorded: { readonly client: boolean; readonly server: boolean }[] = [];
   const owner: HttpCaller = {
     call: ({ headers = {} }) => {

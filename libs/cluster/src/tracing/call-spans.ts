@@ -8,7 +8,7 @@ import {
   SpanKind,
   SpanStatusCode,
   trace,
-} from '@opentelemetry/api';
+} from '@opentelemetry/api-1.9';
 import {
   catalogRoutes,
   frontendRoutes,

@@ -1,4 +1,4 @@
-import { type Context, context, ROOT_CONTEXT, trace } from '@opentelemetry/api';
+import { type Context, context, ROOT_CONTEXT, trace } from '@opentelemetry/api-1.9';
 import { isTracing, tracer } from './tracer.js';
 
 /** Propagates the trace context of each order to the batches that contain the order. */

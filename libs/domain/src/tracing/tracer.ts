@@ -1,4 +1,4 @@
-import { propagation, trace } from '@opentelemetry/api';
+import { propagation, trace } from '@opentelemetry/api-1.9';
 
 /**
  * Whether an OpenTelemetry SDK was registered before the service was loaded (with `--import`). Without an SDK, checking

@@ -6,19 +6,17 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { context, propagation, ROOT_CONTEXT, type TextMapPropagator } from '@opentelemetry/api';
-import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { currentStorableTrace } from '../../primitives/tracing.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { temporaryFolder } from '../../../test/after-test.js';
+import { recordSpans } from '../../../test/record-spans.js';
 import { LeaderModule } from '../leader.module.js';
 import { freeUrl } from '../../../test/loopback.js';
 
-const exporter = new InMemorySpanExporter();
-const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
-provider.register();
+const { exporter, provider } = recordSpans();
 const tracer = provider.getTracer('application');
 
 /** The number of I/O operations of each kind so far, whether or not a span was recorded for them. */

@@ -5,12 +5,7 @@ import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
-import {
-  InMemorySpanExporter,
-  NodeTracerProvider,
-  type ReadableSpan,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-node';
+import type { ReadableSpan } from '@opentelemetry/sdk-trace';
 import type { Election } from '../../group/election/election.js';
 import { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
@@ -23,10 +18,9 @@ import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
 import { electionToken, InjectReplicatedLog, replicatedLogToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { temporaryFolder } from '../../../test/after-test.js';
+import { recordSpans } from '../../../test/record-spans.js';
 
-const exporter = new InMemorySpanExporter();
-const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
-provider.register();
+const { exporter, provider } = recordSpans();
 const tracer = provider.getTracer('application');
 
 @ReplicatedStateMachine()
