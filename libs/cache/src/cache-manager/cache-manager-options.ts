@@ -1,25 +1,34 @@
 import { Keyv } from 'keyv';
 
+import { CacheOptionsError } from '../calls/options-error.js';
+import { createKeyv } from '../integrations/keyv.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import type { CoherentKeyvOptions } from './coherent-keyv-store.js';
-import { coherentKeyv } from './coherent-keyv.js';
+import { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';
 
 /**
  * Creates a Keyv instance that stores its values in the given cache. Values are not serialized, and keys get no prefix.
- * With keyv 6, its reads and writes do not run Keyv's hooks.
+ * Its reads and writes do not run Keyv's hooks.
  *
  * @param cache - The cache that stores the values.
  * @param options - With `scope: 'private'`, values count against `privateCapacity` instead of `capacity`.
  * @throws `CacheOptionsError` unless another service owns the cache's data.
- * @throws TypeError if the installed `keyv` is older than 5.2.
+ * @throws TypeError if the installed `keyv` is older than version 6.
  */
 export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvOptions): Keyv {
-  return coherentKeyv(Keyv, cache, options);
+  if (cache.runtime.config.subscription === undefined)
+    throw new CacheOptionsError('The bridge to cache-manager', [
+      "the cache has no origin, so it holds the application's own data, for which get and set cannot keep values fresh. " +
+        'Read that data with CoherentCache.wrap, and write it with mutate. ' +
+        'Keep state, such as sessions or revoked tokens, in a CacheModule with its own store',
+    ]);
+  const keyv = createKeyv(Keyv, new CoherentKeyvStore(cache, options));
+  cache.runtime.advice.bridgeCreated();
+  return keyv;
 }
 
 /**
  * Creates options for `CacheModule` from `@nestjs/cache-manager`, so that `CACHE_MANAGER` uses the same entries and
- * invalidations as the given cache. It needs cache-manager 6 or later, and keyv 5.2 or later.
+ * invalidations as the given cache. It needs keyv 6 or later.
  *
  * Another service must own the cache's data. Pass `versioned(value, version)` to `set`, and return it from the function
  * that you give to `wrap`. `wrap` returns the versioned value too. A value is not stored if it is older than an

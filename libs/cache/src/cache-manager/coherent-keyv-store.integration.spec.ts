@@ -49,7 +49,7 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
 
   const list = async () => {
     const names: string[] = [];
-    for await (const [key] of manager.stores[0]?.iterator?.(undefined) as AsyncGenerator<[string]>) names.push(key);
+    for await (const [key] of manager.stores[0]?.iterator() as AsyncGenerator<[string]>) names.push(key);
     return names;
   };
 

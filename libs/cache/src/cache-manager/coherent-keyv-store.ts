@@ -2,7 +2,7 @@ import { isCacheKey, isEntryKey, nameOf, type CacheKey } from '../core/cache-key
 import { slotsOf, type Entry } from '../core/cache-state.js';
 import { forget, offer } from '../core/coherent-cache.js';
 import { listedKeyOf, storedKeyOfBridge } from '../core/stored-key.js';
-import type { KeyvEnvelope } from '../integrations/keyv-store.js';
+import type { KeyvEnvelope, KeyvStore } from '../integrations/keyv.js';
 import { UnversionedValueError } from '../serving/cache-errors.js';
 import { currentLoad } from '../serving/call-context.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -27,43 +27,26 @@ export interface CoherentKeyvOptions {
 }
 
 /**
- * Adapts the cache to Keyv's store interface, so that code that injects `CACHE_MANAGER` uses the same entries under the
- * same rules. `coherentCacheManagerOptions` describes them.
+ * Adapts the cache to Keyv, so that code that injects `CACHE_MANAGER` uses the same entries under the same rules.
+ * `coherentCacheManagerOptions` describes them.
  */
-export class CoherentKeyvStore {
-  readonly opts = Object.freeze({ dialect: 'coherent-cache', url: '' });
-  namespace: string | undefined;
-  private isInWrap = false;
-
+export class CoherentKeyvStore implements KeyvStore {
   constructor(
     private readonly cache: CoherentCache,
     private readonly options: CoherentKeyvOptions = {},
   ) {}
 
-  async get<Value>(name: string): Promise<Value | undefined> {
-    const { runtime } = this.cache;
-    const key = storedKeyOfBridge(entryKeyOf(name));
-    const entry = readDirectly(runtime, key);
-    if (entry?.kind !== 'value') return undefined;
-    slotsOf(runtime.state, entry).touch(key);
-    const { value } = entry.value;
+  async get(name: string): Promise<KeyvEnvelope | undefined> {
+    const entry = this.read(name);
+    return entry && this.envelopeOf(entry, entry.value.value);
+  }
+
+  /** Like `get`, but the value has the form in which it was passed to `set`. */
+  async getVersioned(name: string): Promise<KeyvEnvelope | undefined> {
+    const entry = this.read(name);
+    if (entry === undefined) return undefined;
     const details = entry.groups.length === 0 ? {} : { groups: entry.groups.map(nameOf) };
-    // On a miss, `wrap` returns the `versioned(…)` result of the load function, so a hit must have that form too.
-    return this.envelopeOf(entry, this.isInWrap ? versioned(value, entry.version, details) : value) as Value;
-  }
-
-  /** @internal Runs Keyv's `get`, which calls this store synchronously, on behalf of cache-manager's `wrap`. */
-  forWrap<Result>(get: () => Result): Result {
-    this.isInWrap = true;
-    try {
-      return get();
-    } finally {
-      this.isInWrap = false;
-    }
-  }
-
-  async has(name: string): Promise<boolean> {
-    return (await this.get(name)) !== undefined;
+    return this.envelopeOf(entry, versioned(entry.value.value, entry.version, details));
   }
 
   /** @throws UnversionedValueError if the value has no version. */
@@ -112,9 +95,13 @@ export class CoherentKeyvStore {
     }
   }
 
-  /** Keyv subscribes to a store's error events. This store emits none, so the method does nothing. */
-  on(): this {
-    return this;
+  private read(name: string): Extract<Entry<Payload>, { kind: 'value' }> | undefined {
+    const { runtime } = this.cache;
+    const key = storedKeyOfBridge(entryKeyOf(name));
+    const entry = readDirectly(runtime, key);
+    if (entry?.kind !== 'value') return undefined;
+    slotsOf(runtime.state, entry).touch(key);
+    return entry;
   }
 
   private envelopeOf({ freshUntil }: Entry<Payload>, value: unknown): KeyvEnvelope {

@@ -65,7 +65,7 @@ describe('the keys of CACHE_MANAGER', () => {
     for (const [offset, name] of names.entries()) await manager.set(name, value(offset));
     const found = await manager.mget(names);
     const listed: string[] = [];
-    for await (const [name] of manager.stores[0]?.iterator?.(undefined) as AsyncGenerator<[string]>) listed.push(name);
+    for await (const [name] of manager.stores[0]?.iterator() as AsyncGenerator<[string]>) listed.push(name);
     await manager.mdel(names);
 
     expect([found, listed]).toEqual([[...names.keys()], names]);

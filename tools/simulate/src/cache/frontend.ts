@@ -108,7 +108,7 @@ export class Frontend {
 
   private async getOrSet(key: string, load: Load): Promise<unknown> {
     const store = new CoherentKeyvStore(this.subscriber.cache);
-    const held = await store.get<{ readonly value: unknown }>(key);
+    const held = await store.get(key);
     if (held !== undefined) return held.value;
     const loaded = await load();
     await store.set(key, { value: loaded });
