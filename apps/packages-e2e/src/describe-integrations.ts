@@ -15,17 +15,21 @@ const installFlags = ['--legacy-peer-deps', '--ignore-scripts'];
 const miss = (body: string) => ({ body, isHit: false });
 const hit = (body: string) => ({ body, isHit: true });
 
-/** Tests the bridge with one release of `@nestjs/cache-manager` and one of keyv. Every pair must behave the same. */
+/** Tests the bridge with one release of `@nestjs/cache-manager` and one of cache-manager. Every pair must behave the same. */
 export function describeBridge(
-  { nestCacheManager, keyv, type }: { nestCacheManager: string; keyv: string; type: 'module' | 'commonjs' },
+  {
+    nestCacheManager,
+    cacheManager,
+    type,
+  }: { nestCacheManager: string; cacheManager: string; type: 'module' | 'commonjs' },
   place: Place,
 ): void {
   let application: string;
   const installed = installAhead(async () => {
     const { parent, libraries } = place();
-    application = join(parent, `bridge-${nestCacheManager}-${keyv}`);
+    application = join(parent, `bridge-${nestCacheManager}-${cacheManager}`);
     await installInto(application, { type }, [
-      ...[...installFlags, `@nestjs/cache-manager@${nestCacheManager}`, 'cache-manager@7.2.9', `keyv@${keyv}`],
+      ...[...installFlags, `@nestjs/cache-manager@${nestCacheManager}`, `cache-manager@${cacheManager}`, 'keyv@6.3.0'],
       // The parent's copy of the cache would import the parent's keyv.
       ...libraries.filter((tarball) => tarball.includes('quorumkit-cache-')),
     ]);
@@ -33,7 +37,7 @@ export function describeBridge(
     await compile(application, { skipLibCheck: true });
   });
 
-  it(`serves CACHE_MANAGER from the cache with @nestjs/cache-manager ${nestCacheManager} and keyv ${keyv}`, async () => {
+  it(`serves CACHE_MANAGER from the cache with @nestjs/cache-manager ${nestCacheManager} and cache-manager ${cacheManager}`, async () => {
     await installed();
 
     const seen = await run(application, process.execPath, 'dist/main.js');
@@ -64,10 +68,9 @@ export function describeRouteLibraries(place: Place): void {
   const installed = installAhead(async () => {
     application = join(place().parent, 'integrations');
     const packages = [
-      ...['nestjs-i18n@10.8.5', 'nestjs-otel@8.1.1', '@sentry/nestjs@11.21.0'],
-      ...['mongoose@9.13.7', 'mongoose8@npm:mongoose@8.24.15'],
-      // A copy of this API records no spans if it is newer than the one that the parent's SDK uses.
-      '@opentelemetry/api@1.9.1',
+      ...['nestjs-i18n@10.8.5', 'nestjs-otel@8.1.2', '@sentry/nestjs@11.27.0'],
+      ...['mongoose@9.15.2', 'mongoose8@npm:mongoose@8.24.15'],
+      ...['@opentelemetry/api@1.10.0', '@opentelemetry/sdk-trace@3.2.0', '@opentelemetry/context-async-hooks@3.2.0'],
     ];
     await installInto(application, { type: 'module' }, [...installFlags, ...packages]);
     copyFixtures('integrations', join(application, 'src'));

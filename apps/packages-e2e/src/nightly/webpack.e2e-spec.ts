@@ -18,7 +18,7 @@ const tables = `create table prices as select 10 as price; create table stock as
     folder = await mkdtemp(join(tmpdir(), 'toystore-webpack-'));
     application = join(folder, 'application');
     const nest = ['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@11`);
-    const others = ['reflect-metadata@0.2', 'rxjs@7', 'keyv@5', 'pg@8', '@types/pg@8', '@types/node@26', 'webpack@5'];
+    const others = ['reflect-metadata@0.2', 'rxjs@7', 'keyv@6', 'pg@8', '@types/pg@8', '@types/node@26', 'webpack@5'];
     await installInto(application, { type: 'module' }, [...nest, ...others, ...(await packLibraries(folder))]);
     const orm = join(application, 'node_modules/orm');
     await cp(join(application, 'node_modules/pg'), join(orm, 'node_modules/pg'), { recursive: true });
