@@ -124,7 +124,7 @@ async function installNest11(application: string, libraries: readonly string[]):
 async function buildOnNest11(application: string): Promise<void> {
   // MikroORM requires one version for all its packages. The application's pg is older, so MikroORM gets its own copy of
   // pg.
-  const mikroOrm = ['@mikro-orm/core@7.3.1', '@mikro-orm/postgresql@7.3.1'];
+  const mikroOrm = ['@mikro-orm/core@7.2.16', '@mikro-orm/postgresql@7.2.16'];
   const orms = ['pg@8.16', '@types/pg@8', 'knex@3', 'kysely@0.29', ...mikroOrm];
   await run(application, 'npm', 'install', '--no-audit', '--no-fund', 'dataloader@2', ...orms);
   copyFixtures('blog', join(application, 'src'));
