@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Build } from './test-bed.js';
 import type { PlantedBug } from './scenarios/scenario.js';
 
-const notNeeded = /^(cjs|spec|trials)$|\.(map|ts|tsbuildinfo)$/;
+const notNeeded = /^(spec|trials)$|\.(map|ts|tsbuildinfo)$/;
 
 /** Loads a copy of the compiled package with one bug planted in it. */
 export function plantedBuild(library: string, bug: PlantedBug): Promise<Build> {

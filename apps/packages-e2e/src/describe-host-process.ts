@@ -53,19 +53,16 @@ export function describeHostProcess(parent: () => string): void {
 
       const bundled = await surfaceIn(folder, how);
 
-      expect(bundled).toHaveProperty(['@quorumkit/leader LeaderModule', 'value', 'name'], 'LeaderModule');
+      expect(bundled).toHaveProperty(['@quorumkit/leader LeaderModule', 'name'], 'LeaderModule');
       expect(bundled).toEqual(await surfaceIn(checkout, 'import'));
     },
   );
 
   it('loads an optional peer only for the entry points that are about it', async () => {
     const peersOf = async (entryPoint: string): Promise<string> => {
-      const loaded = await run(
-        folder,
-        process.execPath,
-        '-p',
-        `require('${entryPoint}'); Object.keys(require.cache).join()`,
-      );
+      const printUrls = 'registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) })';
+      const script = `require('node:module').${printUrls}; require('${entryPoint}')`;
+      const loaded = await run(folder, process.execPath, '--eval', script);
       const peers = ['pg', 'keyv', 'cache-manager', '@quorumkit/leader'].filter((name) => !entryPoint.startsWith(name));
       return peers.filter((name) => loaded.includes(`node_modules/${name}/`)).join();
     };

@@ -1,6 +1,5 @@
 import { join, relative } from 'node:path';
 import { assemble } from './one-package/assemble.js';
-import { buildCommonJs } from './scoped-package/build-commonjs.js';
 import { bundlePackage } from './scoped-package/bundle-package.js';
 import { checkPackedFiles, restoreBuild, trimBuild } from './scoped-package/packed-build.js';
 import { insertBundles, removeBundles } from './scoped-package/packed-bundles.js';
@@ -15,7 +14,6 @@ const [, , command] = process.argv;
 switch (command) {
   case 'prepack':
     restore(); // An earlier packing may have been interrupted.
-    buildCommonJs(root, folder);
     // This puts a backup into `dist`, so it must precede the selection of the files.
     writeRegistryReadme(root, folder);
     if (isQuorumkit(readManifest(process.cwd()))) await prepareFiles();
@@ -25,7 +23,6 @@ switch (command) {
       throw new Error(`A build changed ${folder} while it was packed. Do not use the tarball, and pack it again.`);
     break;
   case 'assemble':
-    for (const library of ['libs/raft', 'libs/leader', 'libs/cache']) buildCommonJs(root, library);
     assemble(root);
     break;
   default:

@@ -1,10 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import ts from 'typescript';
-import { type ExportTarget, publishedExports, readManifest } from './workspace-package.js';
-
-/** Marks the CommonJS build as such. Node.js reads it, although no module imports it. */
-const commonJsManifest = 'dist/cjs/package.json';
+import { publishedExports, readManifest } from './workspace-package.js';
 
 /**
  * The built modules and declaration files that a package's published entry points import, directly or indirectly.
@@ -13,7 +10,9 @@ const commonJsManifest = 'dist/cjs/package.json';
  * @throws Error if an entry point or an import refers to a file that does not exist
  */
 export function reachableFiles(project: string): ReadonlySet<string> {
-  const entries = Object.values(publishedExports(readManifest(project))).flatMap(targetsOf);
+  const entries = Object.values(publishedExports(readManifest(project))).flatMap((target) =>
+    typeof target === 'string' ? [target] : Object.values(target),
+  );
   const files = new Set(entries.map((file) => posix.normalize(file)).filter((file) => file.startsWith('dist/')));
   // The loop also visits the files that are added to `files` while it runs.
   for (const file of files) {
@@ -24,10 +23,5 @@ export function reachableFiles(project: string): ReadonlySet<string> {
       files.add(posix.join(posix.dirname(file), imported));
     }
   }
-  if (existsSync(join(project, commonJsManifest))) files.add(commonJsManifest);
   return files;
-}
-
-function targetsOf(target: ExportTarget): readonly string[] {
-  return typeof target === 'string' ? [target] : Object.values(target).flatMap(targetsOf);
 }

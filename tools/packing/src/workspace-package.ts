@@ -13,8 +13,8 @@ export interface Manifest {
   readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>;
 }
 
-/** A file, or files by condition (`import`, `require`, `types`, …), in the order in which they are tried. */
-export type ExportTarget = string | { readonly [condition: string]: ExportTarget };
+/** A file, or files by condition, such as `types` and `default`. */
+export type ExportTarget = string | Readonly<Record<string, string>>;
 
 export interface WorkspacePackage {
   /** The path relative to the root, such as `libs/leader`. */
@@ -30,6 +30,11 @@ export function isQuorumkit({ name }: Manifest): boolean {
 /** A package's entry points, without the test support for the other projects of this repository. */
 export function publishedExports({ exports = {} }: Manifest): Readonly<Record<string, ExportTarget>> {
   return Object.fromEntries(Object.entries(exports).filter(([path]) => path !== './internal/testing'));
+}
+
+/** Returns the file that an entry point has for a condition. */
+export function fileFor(target: ExportTarget | undefined, condition: string): string | undefined {
+  return typeof target === 'string' ? target : target?.[condition];
 }
 
 export function readManifest(folder: string): Manifest {

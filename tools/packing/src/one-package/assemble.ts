@@ -33,9 +33,8 @@ export function assemble(root: string): void {
   for (const file of parts.flatMap((part) => filesOf(root, part))) {
     mkdirSync(dirname(join(target, file)), { recursive: true });
     if (/\.(js|d\.ts)$/.test(file)) {
-      const format = file.includes('/dist/cjs/') ? 'require' : 'import';
       const text = readFileSync(join(root, file), 'utf8').replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n');
-      writeFileSync(join(target, file), withRelativeImports(text, { file, format, parts: byName }));
+      writeFileSync(join(target, file), withRelativeImports(text, { file, parts: byName }));
     } else cpSync(join(root, file), join(target, file));
   }
   for (const folder of bundledProjects) {
@@ -47,11 +46,7 @@ export function assemble(root: string): void {
     // Containers start `dist/main.js`, so replace that file too with the script that launches the bundle.
     renameSync(join(target, folder, 'dist/main.js'), join(target, folder, 'dist/main.unbundled.js'));
     for (const file of [`${folder}/${launcherFile}`, `${folder}/dist/main.js`]) {
-      const text = withRelativeImports(launcher('../dist/main.unbundled.js'), {
-        file,
-        format: 'import',
-        parts: byName,
-      });
+      const text = withRelativeImports(launcher('../dist/main.unbundled.js'), { file, parts: byName });
       writeFileSync(join(target, file), text);
     }
   }

@@ -4,7 +4,7 @@ import { withRelativeImports } from './relative-imports.js';
 
 /**
  * Returns the files behind the pattern `./*` in the root package's `exports`, by their paths in `dist`. Each public entry
- * point of the libraries, such as `leader/postgres`, has a module and a declaration file in both module formats.
+ * point of the libraries, such as `leader/postgres`, has a module and a declaration file.
  */
 export function entryStubs(parts: ReadonlyMap<string, WorkspacePackage>): ReadonlyMap<string, string> {
   const entryPoints = [...parts.values()]
@@ -13,15 +13,9 @@ export function entryStubs(parts: ReadonlyMap<string, WorkspacePackage>): Readon
     .filter((name) => !/\/(internal|package\.json)/.test(name));
   const stubs = new Map<string, string>();
   for (const name of entryPoints) {
-    const reexport = `export * from '${name}';\n`;
-    for (const [extension, format, text] of [
-      ['js', 'import', reexport],
-      ['d.ts', 'import', reexport],
-      ['cjs', 'require', `module.exports = require('${name}');\n`],
-      ['d.cts', 'require', reexport],
-    ] as const) {
+    for (const extension of ['js', 'd.ts']) {
       const file = `${name.replace('@quorumkit', 'entries')}.${extension}`;
-      stubs.set(file, withRelativeImports(text, { file, format, parts }));
+      stubs.set(file, withRelativeImports(`export * from '${name}';\n`, { file, parts }));
     }
   }
   return stubs;

@@ -1,24 +1,19 @@
 import { describe, expect, it } from '@jest/globals';
 import type { WorkspacePackage } from '../workspace-package.js';
-import { type ModuleFormat, withRelativeImports } from './relative-imports.js';
+import { withRelativeImports } from './relative-imports.js';
 
 const raft: WorkspacePackage = {
   folder: 'libs/raft',
   manifest: {
     name: '@quorumkit/raft',
     exports: {
-      '.': {
-        '@quorumkit/source': './src/index.ts',
-        import: { types: './dist/index.d.ts', default: './dist/index.js' },
-        require: { types: './dist/cjs/index.d.ts', default: './dist/cjs/index.js' },
-      },
+      '.': { '@quorumkit/source': './src/index.ts', types: './dist/index.d.ts', default: './dist/index.js' },
       './testing': { types: './dist/testing/index.d.ts', default: './dist/testing/index.js' },
     },
   },
 };
 const parts = new Map([[raft.manifest.name, raft]]);
-const relative = (text: string, file = 'libs/leader/dist/log/store.js', format: ModuleFormat = 'import'): string =>
-  withRelativeImports(text, { file, format, parts });
+const relative = (text: string): string => withRelativeImports(text, { file: 'libs/leader/dist/log/store.js', parts });
 
 describe('withRelativeImports', () => {
   it.each([
@@ -30,12 +25,6 @@ describe('withRelativeImports', () => {
     [`Symbol.for('@quorumkit/raft')`, `Symbol.for('@quorumkit/raft')`],
   ])('rewrites only imports of workspace packages to relative paths, given: %s', (text, expected) => {
     expect(relative(text)).toBe(expected);
-  });
-
-  it('resolves a require in a CommonJS build to the CommonJS build of the target', () => {
-    expect(relative(`const raft_1 = require("@quorumkit/raft");`, 'libs/leader/dist/cjs/index.js', 'require')).toBe(
-      `const raft_1 = require("../../../raft/dist/cjs/index.js");`,
-    );
   });
 
   it('throws for a package name that cannot be resolved', () => {

@@ -28,12 +28,12 @@ describe('the root package, as installed from git', () => {
     expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it('has a stub in both module formats for each public entry point of the libraries, and for no internal one', () => {
+  it('has a module and declarations for each public entry point of the libraries, and for no internal one', () => {
     const stubs = entryStubs(packages);
 
     expect(stubs.get('entries/raft.js')).toBe("export * from '../libs/raft/dist/index.js';\n");
-    expect(stubs.get('entries/leader/etcd.cjs')).toBe(
-      "module.exports = require('../../libs/leader/dist/cjs/engines/etcd/index.js');\n",
+    expect(stubs.get('entries/leader/etcd.d.ts')).toBe(
+      "export * from '../../libs/leader/dist/engines/etcd/index.js';\n",
     );
     expect([...stubs.keys()].filter((file) => /internal|package/.test(file))).toEqual([]);
   });

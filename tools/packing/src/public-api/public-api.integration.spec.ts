@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import ts from 'typescript';
-import { fileFor } from '../one-package/relative-imports.js';
-import { isQuorumkit, workspacePackages } from '../workspace-package.js';
+import { fileFor, isQuorumkit, workspacePackages } from '../workspace-package.js';
 
 const root = join(import.meta.dirname, '../../../..');
 const supported: unknown = JSON.parse(readFileSync(join(import.meta.dirname, 'supported.json'), 'utf8'));
@@ -24,7 +23,7 @@ const entries = [...workspacePackages(root).values()]
     Object.entries(manifest.exports ?? {})
       .filter(([path]) => path !== './package.json' && !path.startsWith('./internal'))
       .map(([path, target]) => {
-        const file = join(root, folder, fileFor(target, ['@quorumkit/source']) ?? '');
+        const file = join(root, folder, fileFor(target, '@quorumkit/source') ?? '');
         return [manifest.name + path.slice(1), exportsOf(file).toSorted()];
       }),
   );

@@ -1,24 +1,14 @@
 import { isBuiltin } from 'node:module';
 import { join, posix, relative } from 'node:path';
-import { type OutputOptions, type RenderedChunk, rolldown } from 'rolldown';
-import { type ExportTarget, publishedExports, readManifest } from '../workspace-package.js';
+import { rolldown } from 'rolldown';
+import { fileFor, publishedExports, readManifest } from '../workspace-package.js';
 
-/** The folder of each format's chunks, which hold the code that several entry points share. */
+/** The folder of the chunks, which hold the code that several entry points share. */
 export const chunksFolder = 'chunks';
 
-const formats: Readonly<Record<string, OutputOptions>> = {
-  dist: { format: 'esm' },
-  'dist/cjs': { format: 'cjs', strict: true, esModule: true, exports: 'named', intro: declareExports },
-};
-
-/** A getter that replaces an existing property stays configurable, which `jest.spyOn` needs. */
-function declareExports({ isEntry, exports }: RenderedChunk): string {
-  return isEntry ? exports.map((name) => `exports.${name} = undefined;`).join('\n') : '';
-}
-
 /**
- * Bundles a package's compiled entry points in both module formats. Within a format, each module is in one file, so
- * all entry points share its classes and its state.
+ * Bundles a package's compiled entry points. Each module is in one file, so all entry points share its classes and its
+ * state.
  *
  * @returns the code of each file, by its path in the project
  * @throws Error if the package imports one that it does not declare
@@ -29,7 +19,9 @@ export async function bundlePackage(project: string): Promise<ReadonlyMap<string
   // Loading tslib as CommonJS defines each of its helpers as a global, so the bundles contain those that they use.
   const declared = Object.keys({ ...dependencies, ...peerDependencies }).filter((name) => name !== 'tslib');
   const isExternal = (id: string): boolean => isBuiltin(id) || declared.some((name) => `${id}/`.startsWith(`${name}/`));
-  const entryPoints = Object.values(publishedExports(manifest)).flatMap(esModuleOf);
+  const entryPoints = Object.values(publishedExports(manifest))
+    .flatMap((target) => fileFor(target, 'default') ?? [])
+    .filter((file) => file.endsWith('.js'));
   const build = await rolldown({
     input: Object.fromEntries(entryPoints.map((file) => [posix.relative('dist', file).replace(/\.js$/, ''), file])),
     cwd: project,
@@ -40,39 +32,28 @@ export async function bundlePackage(project: string): Promise<ReadonlyMap<string
     preserveEntrySignatures: 'strict',
     optimization: { inlineConst: false },
   });
-  const files = new Map<string, string>();
-  for (const [folder, format] of Object.entries(formats)) {
-    const { output } = await build.generate({
-      ...format,
-      // The default is the name of one of the chunk's modules, which would mislead the reader of a stack trace.
-      chunkFileNames: `${chunksFolder}/shared.js`,
-      keepNames: true,
-      minify: false,
-      minifyInternalExports: false,
-      comments: { jsdoc: false, annotation: true, legal: true },
-    });
-    const chunks = output.filter((file) => file.type === 'chunk');
-    const foreign = chunks.flatMap(({ moduleIds, imports }) => [
-      ...moduleIds.filter((id) => isForeign(project, id)),
-      // The bundler keeps an import that it cannot resolve.
-      ...imports.filter((id) => !isExternal(id) && !chunks.some(({ fileName }) => fileName === id)),
-    ]);
-    if (foreign.length > 0)
-      throw new Error(
-        `${project} was not packed, because it uses ${foreign[0]}. Declare that package in package.json.`,
-      );
-    for (const { fileName, code } of chunks) files.set(`${folder}/${fileName}`, code);
-  }
+  const { output } = await build.generate({
+    format: 'esm',
+    // The default is the name of one of the chunk's modules, which would mislead the reader of a stack trace.
+    chunkFileNames: `${chunksFolder}/shared.js`,
+    keepNames: true,
+    minify: false,
+    minifyInternalExports: false,
+    comments: { jsdoc: false, annotation: true, legal: true },
+  });
   await build.close();
-  return files;
+  const chunks = output.filter((file) => file.type === 'chunk');
+  const foreign = chunks.flatMap(({ moduleIds, imports }) => [
+    ...moduleIds.filter((id) => isForeign(project, id)),
+    // The bundler keeps an import that it cannot resolve.
+    ...imports.filter((id) => !isExternal(id) && !chunks.some(({ fileName }) => fileName === id)),
+  ]);
+  if (foreign.length > 0)
+    throw new Error(`${project} was not packed, because it uses ${foreign[0]}. Declare that package in package.json.`);
+  return new Map(chunks.map(({ fileName, code }) => [`dist/${fileName}`, code]));
 }
 
 /** The IDs of the bundler's own helpers begin with a null character. */
 function isForeign(project: string, id: string): boolean {
   return !id.startsWith('\0') && !id.endsWith('tslib.es6.mjs') && relative(join(project, 'dist'), id).startsWith('..');
-}
-
-function esModuleOf(target: ExportTarget): readonly string[] {
-  const file = typeof target === 'object' && typeof target.import === 'object' ? target.import.default : undefined;
-  return typeof file === 'string' ? [file] : [];
 }

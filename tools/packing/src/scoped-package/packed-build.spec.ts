@@ -10,8 +10,8 @@ const mappedEntry = `${entry}//# sourceMappingURL=index.js.map`;
 const exports = {
   '.': {
     '@quorumkit/source': './src/index.ts',
-    import: { types: './dist/index.d.ts', default: './dist/index.js' },
-    require: './dist/cjs/index.js',
+    types: './dist/index.d.ts',
+    default: './dist/index.js',
   },
 };
 const manifest = (files: readonly string[]): string => JSON.stringify({ name: 'a', version: '1.0.0', exports, files });
@@ -41,9 +41,6 @@ describe('the build output that is packed for npm', () => {
       'dist/a/options.d.ts': '',
       'dist/a/fixture.js': '',
       'dist/trials/model.js': '',
-      'dist/cjs/package.json': '{}',
-      'dist/cjs/index.js': 'const used = require("./used.js");',
-      'dist/cjs/used.js': '',
     });
   });
   afterEach(() => rmSync(project, { recursive: true }));
@@ -52,9 +49,6 @@ describe('the build output that is packed for npm', () => {
     expect([...reachableFiles(project)].sort()).toEqual([
       'dist/a/options.d.ts',
       'dist/a/used.js',
-      'dist/cjs/index.js',
-      'dist/cjs/package.json',
-      'dist/cjs/used.js',
       'dist/index.d.ts',
       'dist/index.js',
       'dist/lazy.js',

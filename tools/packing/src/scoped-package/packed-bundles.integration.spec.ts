@@ -5,10 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 const root = join(import.meta.dirname, '../../../..');
-const exportOf = (name: string) => ({
-  import: { types: `./dist/${name}.d.ts`, default: `./dist/${name}.js` },
-  require: { types: `./dist/cjs/${name}.d.ts`, default: `./dist/cjs/${name}.js` },
-});
+const exportOf = (name: string) => ({ types: `./dist/${name}.d.ts`, default: `./dist/${name}.js` });
 const options = { rootDir: 'src', types: [], lib: ['es2023'], declaration: true };
 
 describe('the bundles of a package', () => {
@@ -21,7 +18,7 @@ describe('the bundles of a package', () => {
   const read = (file: string) => readFileSync(join(project, file), 'utf8');
   const compiled = () =>
     readdirSync(join(project, 'dist'), { recursive: true, encoding: 'utf8' })
-      .filter((name) => !name.startsWith('cjs') && statSync(join(project, 'dist', name)).isFile())
+      .filter((name) => statSync(join(project, 'dist', name)).isFile())
       .map((name) => [name, read(`dist/${name}`)]);
   function write(files: Record<string, string | object>) {
     for (const [file, content] of Object.entries(files)) {
@@ -51,10 +48,6 @@ describe('the bundles of a package', () => {
         },
         include: ['src'],
       },
-      'tsconfig.cjs.json': {
-        compilerOptions: { ...options, module: 'commonjs', moduleResolution: 'bundler', outDir: 'dist/cjs' },
-        include: ['src'],
-      },
       'src/index.ts': "export * from './toy.js';",
       'src/testing.ts': "export { Toy } from './toy.js';",
       'src/toy.ts': "export class Toy {}\nexport const colour: string = 'red';",
@@ -67,13 +60,10 @@ describe('the bundles of a package', () => {
     const before = compiled();
 
     packing('prepack');
-    expect([read('dist/index.js'), read('dist/cjs/index.js')]).toEqual(
-      Array(2).fill(expect.stringContaining('chunks/')),
-    );
+    expect(read('dist/index.js')).toContain('chunks/');
     packing('postpack');
 
     expect(compiled()).toEqual(before);
-    expect(read('dist/cjs/index.js')).not.toContain('chunks/');
   });
 
   it.each(['toy', 'index'])('hide no edit of %s.ts after a killed pack, from the checkout or the next pack', (file) => {

@@ -39,7 +39,7 @@ export function removeBundles(project: string): boolean {
     if (rebuilt.includes(file)) rmSync(file + backupSuffix);
     else renameSync(file + backupSuffix, file);
   }
-  for (const format of [dist, join(dist, 'cjs')]) rmSync(join(format, chunksFolder), { recursive: true, force: true });
+  rmSync(join(dist, chunksFolder), { recursive: true, force: true });
   return rebuilt.length === 0;
 }
 
