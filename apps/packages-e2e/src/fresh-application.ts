@@ -77,7 +77,6 @@ export function copyFixtures(
     | 'integrations'
     | 'job-transactions'
     | 'metrics'
-    | 'nest10'
     | 'nest11'
     | 'nest12'
     | 'transactions',

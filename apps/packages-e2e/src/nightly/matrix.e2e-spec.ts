@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from '@jest/globals';
 import { hasPostgres } from '@toystore/harness';
 import { counterProgram, expectThreeToCountTogether, expectCountSurvivesKill } from '../counting.js';
-import { describeNest10 } from '../describe-nest-10.js';
 import { describeOtherOrms } from '../following-postgres/describe-following-postgres.js';
 import { compile, installInto, installWithYarn, packLibraries, readText, replaceOnce } from '../fresh-application.js';
 import { installAhead, installationsEnded } from '../install-ahead.js';
@@ -57,10 +56,6 @@ describe('an application with the packed leader package', () => {
 
     await expectThreeToCountTogether(application, [join(programs, 'deno'), 'run', '--allow-all', 'dist/deno.js']);
   });
-});
-
-describe('an application on the last release of NestJS 10', () => {
-  describeNest10('10', () => ({ folder, libraries }));
 });
 
 (hasPostgres ? describe : describe.skip)('a cache that uses followPostgres', () => {

@@ -175,7 +175,7 @@ export class LeaderModule implements NestModule {
           useFactory: async (...args: never[]) => withGroups(await options.useFactory(...args), names[0]),
           inject: options.inject ?? [],
         },
-        // NestJS 10 merges dynamic modules that look alike, which would silently drop the options of a second one.
+        // With `deep-hash` ids, Nest merges modules that look alike, which would silently drop a second one's options.
         { provide: Symbol('registration'), useValue: randomUUID() },
         LeaderGroups,
         LeaderHealthIndicator,

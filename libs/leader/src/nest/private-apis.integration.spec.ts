@@ -25,7 +25,7 @@ function start(options: { readonly logger?: LoggerService } = {}): Promise<INest
   return NestFactory.createApplicationContext({ module: class {}, imports }, { logger: false, abortOnError: false });
 }
 
-it('logs a fatal error as an error if the logger has no level for it, as in NestJS 10.0', async () => {
+it('logs a fatal error as an error if the logger has no level for it', async () => {
   const error = jest.fn();
   const exit = jest.spyOn(process, 'exit').mockReturnValue(undefined as never);
   const app = await start({ logger: { log: () => undefined, warn: () => undefined, error } });

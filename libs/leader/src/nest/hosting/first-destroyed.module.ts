@@ -3,21 +3,6 @@ import { ModuleRef, ModulesContainer } from '@nestjs/core';
 import { LeaderGroups } from './leader-groups.js';
 import { missingNestInternals } from './nest-internals.js';
 
-/** NestJS 10 destroys the most distant module first. In later versions, this module finds the work already done. */
-@Module({})
-class MostDistantModule implements OnModuleDestroy {
-  constructor(
-    modules: ModulesContainer,
-    private readonly providers: ModuleRef,
-  ) {
-    setDistance(modules, MostDistantModule, Infinity);
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return endLeadership(this.providers);
-  }
-}
-
 /**
  * Ends leadership before any provider of the application is destroyed, so that jobs and `@OnDeposed` methods can use
  * every provider until they have finished.
@@ -27,27 +12,19 @@ class MostDistantModule implements OnModuleDestroy {
  * providers with jobs would not be enough: Nest 11 destroys the providers of one module concurrently, and a job may use
  * a provider of a module that is destroyed before its own.
  */
-@Module({ imports: [MostDistantModule] })
+@Module({})
 export class FirstDestroyedModule implements OnModuleDestroy {
   constructor(
     modules: ModulesContainer,
     private readonly providers: ModuleRef,
   ) {
-    setDistance(modules, FirstDestroyedModule, -1);
+    const own = [...modules.values()].find(({ metatype }) => metatype === FirstDestroyedModule);
+    if (typeof own?.distance !== 'number') throw missingNestInternals(['the order of its modules']);
+    own.distance = -1;
   }
 
-  onModuleDestroy(): Promise<void> {
-    return endLeadership(this.providers);
+  async onModuleDestroy(): Promise<void> {
+    const groups = this.providers.get(LeaderGroups, { strict: false });
+    if (groups.hasLeaderWork) await groups.beforeApplicationShutdown();
   }
-}
-
-function setDistance(modules: ModulesContainer, type: object, distance: number): void {
-  const module = [...modules.values()].find(({ metatype }) => metatype === type);
-  if (typeof module?.distance !== 'number') throw missingNestInternals(['the order of its modules']);
-  module.distance = distance;
-}
-
-async function endLeadership(providers: ModuleRef): Promise<void> {
-  const groups = providers.get(LeaderGroups, { strict: false });
-  if (groups.hasLeaderWork) await groups.beforeApplicationShutdown();
 }

@@ -11,7 +11,7 @@ interface RequestLike {
 
 type RequestStream = AsyncIterable<Buffer> & { readonly readableEnded?: boolean };
 
-/** Returns whether `body` may be the empty object that the parsers of Express 4 leave on a request that they skip. */
+/** Returns whether `body` may be the empty object that body-parser 1 leaves on a request that it skips. */
 export function isPlaceholder(body: unknown): boolean {
   return typeof body === 'object' && body !== null && !Buffer.isBuffer(body) && Object.keys(body).length === 0;
 }

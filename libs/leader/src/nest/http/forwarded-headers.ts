@@ -74,10 +74,8 @@ function trustedHops(ip: string, claimed: string | string[] | undefined, connect
 }
 
 /** Returns the host including its port, which Fastify does not pass to middleware. */
-function hostOf(request: ClientRequest): string | undefined {
-  // On Express 4, which alone has `param`, `host` lacks the port too, and reading it logs a deprecation warning.
-  if (!('param' in request) && request.host !== undefined) return request.host;
-  const { hostname, headers } = request;
+function hostOf({ host, hostname, headers }: ClientRequest): string | undefined {
+  if (host !== undefined) return host;
   const requestedHost = headers.host ?? (headers[':authority'] as string | undefined);
   const claimed = String(headers['x-forwarded-host'] ?? '')
     .split(',')

@@ -4,8 +4,8 @@ import { RouteInfoPathExtractor } from '@nestjs/core/middleware/route-info-path-
 import type { Route } from './forwarded-routes.js';
 
 /**
- * Returns one route for each URI version at which the router serves these routes. The middleware of NestJS 10 knows
- * neither the default version, nor lists of versions, nor `VERSION_NEUTRAL`.
+ * Returns one route for each URI version at which the router serves these routes. The middleware of NestJS 11.0 knows
+ * neither the default version nor `VERSION_NEUTRAL`.
  */
 export function perUriVersion(routes: readonly Route[], application: ApplicationConfig): readonly Route[] {
   const versioning = application.getVersioning();
