@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common';
 
-// `Symbol.for` makes two copies of this package in one process use the same tokens.
+// `Symbol.for` returns the same token for every call with the same group.
 const token = (what: string, group: string | undefined): symbol =>
   Symbol.for(`@quorumkit/leader:${what}:${group ?? ''}`);
 

@@ -25,8 +25,6 @@ export type LeaderErrorCode =
   | 'JOB_REFUSED'
   | 'INVALID_JOB_REQUEST';
 
-const leaderErrorMark = Symbol.for('@quorumkit/leader:error');
-
 /**
  * The base class of this package's errors, except for those of the local storage and `CompactedError`.
  *
@@ -38,20 +36,6 @@ export abstract class LeaderError extends Error {
   abstract readonly code: LeaderErrorCode;
   /** Whether the operation certainly had no effect. It is false only for an `IndeterminateError`. */
   abstract readonly definite: boolean;
-
-  /**
-   * Makes `instanceof` also match errors from another copy of this package. An application that loads the ES module
-   * build may use a library that loads the CommonJS build, and each build has its own classes.
-   */
-  static override [Symbol.hasInstance](value: unknown): boolean {
-    if (Function.prototype[Symbol.hasInstance].call(this, value)) return true;
-    if (!(value instanceof Error) || !(leaderErrorMark in value)) return false;
-    return this === LeaderError || this.name === value.name;
-  }
-
-  get [leaderErrorMark](): true {
-    return true;
-  }
 
   /**
    * The fields that GraphQL servers add to their response alongside the message. The HTTP error response contains the
