@@ -3,7 +3,6 @@ import { type Server as HttpServer, createServer as createHttpServer } from 'nod
 import { type Server, type Socket, createServer } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
-import { handOverConnection } from '../../wire/stream/pass-on.js';
 import { offerStream } from '../../wire/stream/stream-host.js';
 import { colocatedHeader, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
 
@@ -60,6 +59,11 @@ export function serveProcessSocket(
   });
   // Without `exclusive`, the workers of a cluster would share the listening socket.
   return server.listen({ path: processSocketOf(bootId), exclusive: true });
+}
+
+/** Passes an open socket to the HTTP server. HTTPS needs `secureConnection`, or it would repeat the handshake. */
+function handOverConnection(server: HttpServer, socket: Socket): void {
+  server.emit(server instanceof TlsServer ? 'secureConnection' : 'connection', socket);
 }
 
 /** Creates a server that accepts only upgrades to member streams, whose own handshake authenticates the caller. */

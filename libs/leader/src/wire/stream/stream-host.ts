@@ -13,7 +13,6 @@ import {
 } from './handshake.js';
 import { prepareSocket } from './framed-stream.js';
 import { HostedStream, type StreamService } from './hosted-stream.js';
-import { passOnAsRequest } from './pass-on.js';
 
 /** The maximum number of upgraded connections (streams) per HTTP server. Further callers keep using plain HTTP. */
 const streamsMax = 512;
@@ -21,7 +20,7 @@ const callerLengthMax = 128;
 
 const hosts = new WeakMap<Server, StreamHost>();
 
-type UpgradeFilteringServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean };
+type UpgradeFilteringServer = Server & { shouldUpgradeCallback: (request: IncomingMessage) => boolean };
 
 /**
  * Lets callers upgrade an HTTP connection into a stream, a persistent connection that multiplexes calls. Each HTTP
@@ -36,13 +35,11 @@ export class StreamHost {
   private readonly streams = new Set<HostedStream>();
   private isDraining = false;
 
-  private constructor(private readonly server: Server) {
+  private constructor(server: Server) {
     // Node.js treats upgrade requests differently from ordinary ones only if the server has an `upgrade` listener.
-    server.on('upgrade', (request: IncomingMessage, socket: Duplex, early: Buffer) =>
-      this.leaveToOthers(request, socket, early),
-    );
+    server.on('upgrade', () => undefined);
     this.takeStreams(server);
-    this.serveOthersAsRequests(server);
+    this.serveOthersAsRequests(server as UpgradeFilteringServer);
   }
 
   static of(server: Server): StreamHost {
@@ -67,13 +64,9 @@ export class StreamHost {
     clearTimeout(timeout);
   }
 
-  /**
-   * Serves upgrade requests that no listener handles as ordinary requests, through `shouldUpgradeCallback`. Older
-   * versions of Node.js lack that callback, so there the `upgrade` listener hands such requests back to the server.
-   */
+  /** Serves upgrade requests that no listener handles as ordinary requests. Some clients offer HTTP/2 with each one. */
   private serveOthersAsRequests(server: UpgradeFilteringServer): void {
     const previous = server.shouldUpgradeCallback;
-    if (previous === undefined) return;
     server.shouldUpgradeCallback = (request) =>
       isForStream(request) || (server.listenerCount('upgrade') > 1 && previous.call(server, request));
   }
@@ -91,10 +84,6 @@ export class StreamHost {
       return true;
     };
     server.emit = takingStreams as Server['emit'];
-  }
-
-  private leaveToOthers(request: IncomingMessage, socket: Duplex, early: Buffer): void {
-    if (this.server.listenerCount('upgrade') === 1) passOnAsRequest(this.server, request, socket, early);
   }
 
   private upgrade(request: IncomingMessage, socket: Duplex, early: Buffer): void {
