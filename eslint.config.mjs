@@ -10,7 +10,7 @@ const boundaries = [
   {
     sourceTag: 'layer:pure',
     onlyDependOnLibsWithTags: [],
-    allowedExternalImports: ['tslib', '@jest/globals', 'fast-check'],
+    allowedExternalImports: ['@jest/globals', 'fast-check'],
   },
   { sourceTag: 'scope:quorumkit', onlyDependOnLibsWithTags: ['scope:quorumkit'] },
   { sourceTag: 'layer:nest', onlyDependOnLibsWithTags: ['layer:pure', 'layer:nest'] },

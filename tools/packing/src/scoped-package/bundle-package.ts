@@ -16,8 +16,7 @@ export const chunksFolder = 'chunks';
 export async function bundlePackage(project: string): Promise<ReadonlyMap<string, string>> {
   const manifest = readManifest(project);
   const { dependencies, peerDependencies } = manifest;
-  // Loading tslib as CommonJS defines each of its helpers as a global, so the bundles contain those that they use.
-  const declared = Object.keys({ ...dependencies, ...peerDependencies }).filter((name) => name !== 'tslib');
+  const declared = Object.keys({ ...dependencies, ...peerDependencies });
   const isExternal = (id: string): boolean => isBuiltin(id) || declared.some((name) => `${id}/`.startsWith(`${name}/`));
   const entryPoints = Object.values(publishedExports(manifest))
     .flatMap((target) => fileFor(target, 'default') ?? [])
@@ -27,7 +26,6 @@ export async function bundlePackage(project: string): Promise<ReadonlyMap<string
     cwd: project,
     platform: 'node',
     tsconfig: false,
-    resolve: { alias: { tslib: 'tslib/tslib.es6.mjs' } },
     external: isExternal,
     preserveEntrySignatures: 'strict',
     optimization: { inlineConst: false },
@@ -55,5 +53,5 @@ export async function bundlePackage(project: string): Promise<ReadonlyMap<string
 
 /** The IDs of the bundler's own helpers begin with a null character. */
 function isForeign(project: string, id: string): boolean {
-  return !id.startsWith('\0') && !id.endsWith('tslib.es6.mjs') && relative(join(project, 'dist'), id).startsWith('..');
+  return !id.startsWith('\0') && relative(join(project, 'dist'), id).startsWith('..');
 }
