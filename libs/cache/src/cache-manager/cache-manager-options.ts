@@ -2,28 +2,35 @@ import { Keyv } from 'keyv';
 
 import { CacheOptionsError } from '../calls/options-error.js';
 import { createKeyv } from '../integrations/keyv.js';
+import { requiredKeyv } from '../integrations/required-keyv.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';
+
+/** keyv declares its class once for each module format, and only `any` is assignable to both. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any
+type AnyKeyv = any;
 
 /**
  * Creates a Keyv instance that stores its values in the given cache. Values are not serialized, and keys get no prefix.
  * Its reads and writes do not run Keyv's hooks.
+ *
+ * `K` is the application's `Keyv` type, because keyv declares a separate one for CommonJS.
  *
  * @param cache - The cache that stores the values.
  * @param options - With `scope: 'private'`, values count against `privateCapacity` instead of `capacity`.
  * @throws `CacheOptionsError` unless another service owns the cache's data.
  * @throws TypeError if the installed `keyv` is older than version 6.
  */
-export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvOptions): Keyv {
+export function createCoherentKeyv<K = Keyv>(cache: CoherentCache, options?: CoherentKeyvOptions): K {
   if (cache.runtime.config.subscription === undefined)
     throw new CacheOptionsError('The bridge to cache-manager', [
       "the cache has no origin, so it holds the application's own data, for which get and set cannot keep values fresh. " +
         'Read that data with CoherentCache.wrap, and write it with mutate. ' +
         'Keep state, such as sessions or revoked tokens, in a CacheModule with its own store',
     ]);
-  const keyv = createKeyv(Keyv, new CoherentKeyvStore(cache, options));
+  const keyv = createKeyv(requiredKeyv() ?? Keyv, new CoherentKeyvStore(cache, options));
   cache.runtime.advice.bridgeCreated();
-  return keyv;
+  return keyv as K;
 }
 
 /**
@@ -57,6 +64,9 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * @param options - With `scope: 'private'`, values count against `privateCapacity` instead of `capacity`.
  * @throws `CacheOptionsError` unless another service owns the cache's data.
  */
-export function coherentCacheManagerOptions(cache: CoherentCache, options?: CoherentKeyvOptions): { stores: Keyv[] } {
+export function coherentCacheManagerOptions(
+  cache: CoherentCache,
+  options?: CoherentKeyvOptions,
+): { stores: AnyKeyv[] } {
   return { stores: [createCoherentKeyv(cache, options)] };
 }
