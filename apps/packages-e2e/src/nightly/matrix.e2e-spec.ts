@@ -25,7 +25,7 @@ describe('an application with the packed leader package', () => {
   let programs: string;
   beforeAll(async () => {
     const allowed = { allowScripts: { bun: true, deno: true } };
-    await installInto(join(folder, 'programs'), allowed, ['@yarnpkg/cli-dist@4', 'bun@1.3', 'deno@2.8']);
+    await installInto(join(folder, 'programs'), allowed, ['@yarnpkg/cli-dist@4', 'bun@1.5', 'deno@2.9']);
     programs = join(folder, 'programs/node_modules/.bin');
     application = join(folder, 'nest12');
     const nest = ['common', 'core', 'platform-fastify', 'platform-express'].map((name) => `@nestjs/${name}@12`);
