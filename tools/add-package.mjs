@@ -77,6 +77,23 @@ if (manager === 'npm') {
   installDependencies();
 }
 console.log('Installed. package.json now refers to the tarballs in the vendor folder, so keep that folder with it.');
+adviseOnJest();
+
+/** Jest's own error does not name the flag. */
+function adviseOnJest() {
+  const flag = '--experimental-vm-modules';
+  if (roots.some((folder) => textOf(join(folder, '.npmrc')).includes(flag))) return;
+  const scripts = Object.entries(manifestOf(project).scripts ?? {})
+    .filter(([, command]) => /(^|[\s/])jest(\.js)?(\s|$)/.test(command) && !command.includes(flag))
+    .map(([name]) => name);
+  if (scripts.length === 0) return;
+  console.log(`
+The packages are ES modules, which Jest loads only from version 30.4, and only with a flag of Node.js.
+Otherwise, a test that imports them fails with "Must use import to load ES Module".
+In package.json, change these scripts: ${scripts.join(', ')}. Start Jest in them like this:
+
+  node ${flag} node_modules/jest/bin/jest.js`);
+}
 
 /** Packing adds and removes files in the checkout, so concurrent runs would produce incomplete tarballs. */
 function tryLock(file) {

@@ -82,6 +82,25 @@ describe('add-package.mjs', () => {
     expect(await Promise.all(installs)).toEqual(['', '', '']);
   });
 
+  const flag = '--experimental-vm-modules';
+  it.each([
+    [
+      'test, test:e2e',
+      { test: 'jest', 'test:e2e': 'jest --config test/jest-e2e.json', lint: 'eslint jest.config.js' },
+      '',
+    ],
+    [undefined, { test: `node ${flag} node_modules/jest/bin/jest.js` }, ''],
+    [undefined, { test: 'jest' }, `node-options=${flag}`],
+    [undefined, { test: 'vitest run' }, ''],
+  ])('names the scripts that start Jest without its flag for ES modules (%#)', async (named, scripts, npmrc) => {
+    const project = await mkdtemp(join(folder, 'scripts-'));
+    await write(project, { 'package.json': { scripts }, '.npmrc': npmrc });
+
+    const output = await run(project, 'env', ...addPackage, 'raft');
+
+    expect(/these scripts: (.*?)\. /.exec(output)?.[1]).toBe(named);
+  });
+
   it('installs a dependency that was published after npm cached its list of versions', async () => {
     const [name, project, port] = ['@shop/prices', join(folder, 'cached-metadata'), await freePort()];
     const url = `http://127.0.0.1:${port}`;
