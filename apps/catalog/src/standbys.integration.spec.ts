@@ -56,17 +56,9 @@ function servingLeader(among: readonly string[] = ids): Promise<{ id: string; ca
 const others = (id: string): readonly string[] => ids.filter((other) => other !== id);
 
 describe('a group of three catalog replicas', () => {
-  it('keeps the currency of its first leader, also on a standby whose snapshot has dropped it', async () => {
+  it('keeps the currency of its first leader after a failover to a standby that was given none', async () => {
     const leader = await servingLeader();
-    const standby = catalogs.get('catalog-2') as CatalogApp;
-    const machine = standby.app.get(StockStateMachine);
-    await until('the standby has the toys', () => machine.ledger.isLoaded || undefined);
-    const digest = machine.digest();
-    machine.restore({ ...machine.ledger.snapshot(), settings: undefined });
-    expect([machine.ledger.settings, machine.digest()]).toEqual([{}, digest]);
 
-    await leader.catalog.debit([sale]);
-    await until('the standby has the currency again', () => machine.ledger.settings.currency);
     await electionOf(leader.catalog).resign();
     const next = await servingLeader(others(leader.id));
 

@@ -9,7 +9,7 @@ describe('the command line of the simulator', () => {
   const mutants = campaigns.flatMap((campaign) => campaign.mutants);
 
   it.each([
-    ['an exact name, even if it is a substring of other names', 'sent-before-durable', ['sent-before-durable']],
+    ['an exact name, even if it is a substring of other names', 'keeps-dependents', ['keeps-dependents']],
     ['several names', 'quorum-of-half,no-pre-vote', ['quorum-of-half', 'no-pre-vote']],
     ['a substring of their names', 'watermark', ['no settled watermark', 'watermark passes open intents']],
     [
