@@ -68,7 +68,8 @@ class WithTtl {
 
 describe.each(adapters)('warnings about the interceptors of routes, on %s', (_, adapter) => {
   const start = routeApplication(adapter);
-  const imports = [CacheModule.register()];
+  // With a limit, Nest itself warns that it cannot apply one to the default store of cache-manager 8.
+  const imports = [CacheModule.register({ max: 0 })];
 
   it('name each route that would be stale or uncached, and the remedy', async () => {
     const { warnings } = await start({ imports, controllers: [Unbound, Mistakes, WithTtl] });
