@@ -41,11 +41,12 @@ for (const [place, isInstalled, startServer] of engines) {
         expect(ledgers).toEqual([ledgers[0], ledgers[0], ledgers[0]]);
         expect(group.members.flatMap(({ leaks }) => leaks)).toEqual([]);
 
-        // That check fails if a release calls a route that the previous one passes on to its application.
-        const headers = { 'x-leader-secret': groupSecret };
+        // That check fails if a release sends the secret in a header that the previous one passes on to its application.
+        const headers = { 'x-leader-secret': groupSecret, 'x-new-header': groupSecret };
         await first.transport.request({ method: 'POST', path: '/leader/new-route', headers, deadlineMs: 30_000 });
         await until('the call is logged', async () => first.leaks.length > 0);
-        expect(first.leaks).toEqual([expect.stringContaining('/leader/new-route')]);
+        expect(first.leaks).toEqual([expect.stringContaining('x-new-header')]);
+        expect(first.leaks[0]).not.toContain('x-leader-secret');
       }, 400_000);
 
       // Members on etcd call each other as they do on PostgreSQL.
