@@ -195,6 +195,18 @@ const json = { 'content-type': 'application/json' };
 const file = randomBytes(300_000);
 const large = Buffer.alloc(20_000_000, 'x');
 
+/** With these timeouts, only the test starts an election, even if the machine stalls for seconds. */
+const stable = { auth: 'none', metrics: false, electionTimeoutMs: [60_000, 90_000] } as const;
+
+/** Makes the first member the leader, and resolves when all members know that. */
+async function elect(elections: readonly Election[]): Promise<void> {
+  await until('a leader that all know', () => {
+    const states = elections.map((election) => election.state());
+    if (states[0]?.role === 'follower') elections[0]?.nominate();
+    return states[0]?.serving === true && states.every(({ leader }) => leader === 'a');
+  });
+}
+
 describe.each(adapters)('a request that a follower on %s forwards to the leader', (_, adapter) => {
   const apps: INestApplication[] = [];
   const ids = new Map<string, string>();
@@ -207,13 +219,8 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
     const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl(), priority: 1 })));
     await Promise.all(members.map((member) => start(member, members)));
     const elections = apps.map((app) => app.get<Election>(electionToken()));
-    const states = (): ReturnType<Election['state']>[] => elections.map((election) => election.state());
-    const leads = await until('a leader that both know', () => {
-      const found = states().find(({ serving }) => serving === true);
-      return found !== undefined && states().every((state) => state.leader === found.id) && found.id;
-    });
-    leader = members.find(({ id }) => id === leads)?.url ?? '';
-    follower = members.find(({ id }) => id !== leads)?.url ?? '';
+    await elect(elections.sort((one, other) => one.state().id.localeCompare(other.state().id)));
+    [leader = '', follower = ''] = members.map(({ url }) => url);
   });
 
   afterAll(async () => {
@@ -223,7 +230,7 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
   async function start({ id, url }: MemberOptions, members: readonly MemberOptions[]): Promise<void> {
     const dataDir = join(folder, id);
     @Module({
-      imports: [LeaderModule.forRoot({ nodeId: id, members, dataDir, auth: 'none', metrics: false })],
+      imports: [LeaderModule.forRoot({ nodeId: id, members, dataDir, ...stable })],
       controllers: [EchoController, ResponsesController, ToysController],
     })
     class AppModule {}
@@ -330,6 +337,7 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
     const isLeft = firstValueFrom(closedRoutes.pipe(filter((name) => name === path)));
     const requested = request({ port, host: '127.0.0.1', path: `/answers/${path}`, agent: false }).end();
     const [response] = (await once(requested, 'response')) as [IncomingMessage];
+    expect(response.statusCode).toBe(200);
     if (path === 'events')
       for await (const chunk of response.iterator({ destroyOnReturn: false }))
         if (String(chunk).includes('data: first')) break;
@@ -359,7 +367,7 @@ describe.each(adapters)(
       const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl(), priority: 1 })));
       const elections = await Promise.all(
         members.map(async ({ id, url }) => {
-          const options = { nodeId: id, members, dataDir: join(folder, id), auth: 'none', metrics: false } as const;
+          const options = { nodeId: id, members, dataDir: join(folder, id), ...stable };
           const root = { module: class {}, imports: [LeaderModule.forRoot(options)], controllers: [OrdersController] };
           const app = await NestFactory.create(root, adapter(), { logger: false, forceCloseConnections: true });
           afterTest(() => app.close());
@@ -368,9 +376,9 @@ describe.each(adapters)(
           return app.get<Election>(electionToken());
         }),
       );
-      const leader = await until('a leader', () => elections.find((each) => each.state().serving)?.state().id);
+      await elect(elections);
       const post = async (isLeader: boolean, origin: string) => {
-        const url = members.find(({ id }) => (id === leader) === isLeader)?.url ?? '';
+        const url = members[isLeader ? 0 : 1]?.url ?? '';
         return (await call(url, { path: '/orders', method: 'POST', headers: { host: 'shop.example', origin } })).status;
       };
 
