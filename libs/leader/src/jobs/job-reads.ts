@@ -4,6 +4,8 @@ import { sleep } from '../primitives/clock.js';
 import type { RequestChannel } from './requests/request-channel.js';
 
 const restartMs = 10;
+/** How long a read waits for a leader to apply the calls that have resolved without its result. */
+const settleMs = 500;
 
 interface JobsReader {
   readonly replica: GroupReplica;
@@ -67,7 +69,8 @@ function catchUpReplica(reader: JobsReader, timeoutMs: number): Promise<void> {
   const deadline = clock.now() + timeoutMs;
   // Just after startup, a leader must first add this process's jobs to the replicated job state (`hasUnrecorded`).
   const needsLeader = readEnd === undefined || replica.status?.role === 'leader' || reader.hasUnrecorded();
-  const index = needsLeader ? indexAtLeader(reader, deadline) : readEnd();
+  const settled = Promise.allSettled([reader.requests.settle?.(clock.now() + Math.min(settleMs, timeoutMs / 2))]);
+  const index = settled.then(() => (needsLeader ? indexAtLeader(reader, deadline) : readEnd()));
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(deadline, () => {
       const lacksLeader = needsLeader && replica.status?.leader === undefined;

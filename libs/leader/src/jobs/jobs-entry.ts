@@ -1,5 +1,7 @@
 import type { Entry } from '@quorumkit/raft';
+import type { GroupProposal } from '../group/runtime/group-driver.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
+import type { TakenRows } from '../log-store/inbox.js';
 import { positionRecord } from './core/job-ledger.js';
 import type { JobsEntry } from './core/job-record.js';
 
@@ -10,13 +12,21 @@ export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
   return Buffer.from(JSON.stringify({ jobs: entry }));
 }
 
-export async function appendJobsEntry(replica: GroupReplica, entry: JobsEntry): Promise<void> {
-  if (replica.storeCondition !== 'writable') return;
+/**
+ * Resolves to true if the entry was not appended because one of the `taken` rows is gone. Every earlier copy of the
+ * entry that is in the log has been applied by then.
+ */
+export async function appendJobsEntry(replica: GroupReplica, entry: JobsEntry, taken?: TakenRows): Promise<boolean> {
+  if (replica.storeCondition !== 'writable') return false;
   const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
   const { running, flights } = replica;
   const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });
-  running.submit({ kind: 'propose', proposals: [{ id, data: encodeJobsEntry(entry), kind: 'noop' }] });
-  await outcome;
+  let isGone = false;
+  const options = { taken, onGone: () => (isGone = true), isQuiet: (entry.requests ?? entry.coverage) === undefined };
+  const proposal: GroupProposal = { id, data: encodeJobsEntry(entry), kind: 'noop', options };
+  running.submit({ kind: 'propose', proposals: [proposal] });
+  await outcome.catch(() => (isGone ? replica.applied(running.status().commitIndex, deadline) : undefined));
+  return isGone;
 }
 
 /** Returns the job changes in a log entry, or undefined if it is any other kind of entry. */

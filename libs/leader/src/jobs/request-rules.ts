@@ -3,10 +3,10 @@ import { isIdempotencyKey } from '../group/replicated-log/command-envelope.js';
 import { type Schedule, calendarOf } from './calendar/schedule.js';
 import { timeZoneOf } from './calendar/time-zone.js';
 import type { JobRequest } from './core/job-request.js';
+import { dataBytesMax } from './core/schedule-limit.js';
 
 const kinds = ['run', 'pause', 'resume', 'cancel', 'schedule', 'unschedule', 'remove'];
 const textLengthMax = 200;
-const dataBytesMax = 4096;
 /** The latest time for which a job can be scheduled: 9999-12-31, in ms since the Unix epoch. */
 const instantMax = 253_402_214_400_000;
 

@@ -4,11 +4,35 @@ export interface InboxRow {
   readonly record: Uint8Array;
 }
 
+/** Describes which transactions a read has seen. */
+export interface InboxCursor {
+  /** Identifies the server. After a failover, another row may have the same position. */
+  readonly server: string;
+  /** The transaction ids that the read has not seen: all from `from` on, and those in `open`. */
+  readonly from: string;
+  readonly open: readonly string[];
+}
+
+/** Selects committed rows. Without a field, it selects all. */
+export interface InboxFilter {
+  /** The result may omit the rows that this read has seen. */
+  readonly after?: InboxCursor | undefined;
+  /** Selects the rows whose record contains one of these texts. */
+  readonly texts?: readonly string[] | undefined;
+  readonly positions?: readonly number[];
+}
+
 export interface InboxPage {
-  /** The first committed rows, by position. */
+  /** The positions of all selected rows, in ascending order. */
+  readonly positions: readonly number[];
+  /** The first of these rows. There is at least one if there is a position. */
   readonly rows: readonly InboxRow[];
-  /** The highest position of all committed rows. */
-  readonly end: number;
+  readonly cursor: InboxCursor;
+}
+
+/** Rows of the inbox that a log entry applies. */
+export interface TakenRows extends Pick<InboxCursor, 'server'> {
+  readonly positions: readonly number[];
 }
 
 /** A statement that an application runs in its own transaction. */
@@ -31,24 +55,42 @@ export class InboxUnavailableError extends Error {
 }
 
 /**
- * A table alongside a log on an SQL server, into which applications insert records in their own transactions. An insert
- * takes no lock of the log, so an open transaction delays no other writer.
+ * A table alongside a log on an SQL server, into which applications insert records, also in their own transactions. An
+ * insert takes no lock of the log, so an open transaction delays no other writer.
  */
 export interface Inbox {
+  /** Whether the table existed at the last check, and this process may use it. Otherwise it counts as empty. */
+  readonly isUsable: boolean;
+  /** False if the connection is closed. The server may then have been replaced, which only `prepare` finds out. */
+  readonly isConnected: boolean;
+  /** Whether `prepare` may have to wait for the application's own transactions, which hold a pooler's connections. */
+  readonly sharesPool: boolean;
   /**
-   * Creates the table, unless it exists. It usually needs no round trip.
+   * Creates or upgrades the table if needed. It usually needs no round trip. Resolves to advice for the operator, if any.
    *
    * @throws InboxUnavailableError
    */
-  prepare(): Promise<void>;
-  /** Returns a statement that fails in any other database, even in a copy of this one. Await `prepare` first. */
-  insertionOf(record: Uint8Array): InboxInsertion;
+  prepare(): Promise<string | undefined>;
   /**
-   * Returns false only if there is no committed row. The server runs this query before any read of the log that begins
-   * later, so a row that it does not find is either in that read or not committed yet.
+   * Returns a statement that fails in any other database, even in a copy of this one. Await `prepare` first.
+   *
+   * @param condition - An SQL expression that the statement evaluates first.
    */
-  mayHaveRows(): Promise<boolean>;
-  read(): Promise<InboxPage>;
+  insertionOf(record: Uint8Array, condition?: string): InboxInsertion;
+  /**
+   * Inserts the records durably and in order, unless an earlier call with this number has done so. Each new batch needs
+   * a higher number. A rejection other than `WriteRefusedError` means that the outcome is unknown.
+   */
+  insert(batch: number, records: readonly Uint8Array[]): Promise<void>;
+  /** Wakes the reader of the log, if it is another process. */
+  announce(): void;
+  /** Counts the committed rows. Call it regularly, because it also lets later reads skip the rows that were deleted. */
+  count(): Promise<number>;
+  /**
+   * The server runs this query before any read of the log that begins later, unless the result is from another server
+   * than `filter.after`.
+   */
+  read(filter: InboxFilter): Promise<InboxPage>;
   /**
    * Calls `SharedLog.appendAtEnd`, and deletes these rows in the same transaction. The append is refused if one of them
    * is gone.

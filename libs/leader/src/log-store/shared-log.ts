@@ -1,4 +1,4 @@
-import type { Inbox } from './inbox.js';
+import type { Inbox, TakenRows } from './inbox.js';
 
 /**
  * The unique id of one write. A retry uses the same id, and every other write uses a different one. An id has 16 to 40
@@ -47,6 +47,16 @@ export type Presence = string;
  */
 export type PresencePoll = 'slots' | 'held' | 'ended' | 'unknown';
 
+/** @internal How a log on an SQL server appends a record of job changes. */
+export interface AppendOptions {
+  /** The append deletes these rows of the requests' inbox, and writes nothing unless all of them are still there. */
+  readonly taken?: TakenRows | undefined;
+  /** Called if nothing was written for that reason. No repeat of the append can succeed. */
+  readonly onGone?: () => void;
+  /** Set if no caller awaits the record, so that its notification may wait for later ones. */
+  readonly isQuiet?: boolean;
+}
+
 export interface ServerFindings {
   /**
    * Whether a failover of the server could lose acknowledged writes, and the application has not accepted that risk.
@@ -93,6 +103,11 @@ export interface SharedLog {
    * The call also rejects if the slot has since been trimmed, because the outcome can then no longer be determined.
    */
   append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'>;
+  /** @internal Like `append`. The result is `gone` if one of the taken rows is, which leaves the slot free. */
+  appendWith?(
+    options: AppendOptions,
+    ...write: Parameters<SharedLog['append']>
+  ): Promise<'appended' | 'refused' | 'gone'>;
   /**
    * Writes `record` after whichever slot is the last one, provided that the log still contains `after`. Concurrent
    * writers take turns, so that a slow one cannot starve. Without this method, writers compete with `append`.

@@ -15,6 +15,7 @@ export {
 } from '../jobs/core/job-record.js';
 export type { JobRequest, JobResponse } from '../jobs/core/job-request.js';
 export { recordName, targetOf } from '../jobs/core/record-name.js';
+export { scheduleLimitOf } from '../jobs/core/schedule-limit.js';
 export { JobRuntime } from '../jobs/job-runtime.js';
 export type { AttemptReport } from '../jobs/ownership/attempt-report.js';
 export type { OwnerState } from '../jobs/ownership/other-owners.js';

@@ -1,4 +1,4 @@
-import type { Inbox, InboxRow } from '../../src/log-store/inbox.js';
+import type { Inbox, InboxFilter, InboxPage, InboxRow } from '../../src/log-store/inbox.js';
 import type { SharedLog, SharedLogEngine, Slot } from '../../src/log-store/shared-log.js';
 import { type Clock, sleep } from '../../src/primitives/clock.js';
 import { memoryEngine } from '../http/memory-engine.js';
@@ -13,8 +13,12 @@ export interface Link {
 /** A server in memory and in virtual time, whose request log has an inbox. */
 export class SimulatedInbox {
   readonly logs = new Map<string, Slot[]>();
-  rows: InboxRow[] = [];
+  rows: (InboxRow & { readonly commit: number })[] = [];
+  /** How many appends have failed because their rows were gone. */
+  gone = 0;
+  private commits = 0;
   private readonly memory = memoryEngine(undefined, this.logs);
+  private readonly wakes = new Set<() => void>();
   private lastPosition = 0;
 
   constructor(
@@ -27,8 +31,43 @@ export class SimulatedInbox {
     return {
       query: async (_, [record = '']) =>
         void inserted.push({ position: ++this.lastPosition, record: Buffer.from(record) }),
-      commit: () => (this.rows = [...this.rows, ...inserted].sort((left, right) => left.position - right.position)),
+      commit: () => {
+        const commit = ++this.commits;
+        this.rows.push(...inserted.map((row) => ({ ...row, commit })));
+        this.rows.sort((left, right) => left.position - right.position);
+      },
     };
+  }
+
+  /** Moves the first row into the request log, as every instance of release 0.11.0 does when it polls. */
+  async moveFirst(): Promise<void> {
+    const [row] = this.rows;
+    await sleep(this.clock, Math.floor(this.random() * 30));
+    const slots = this.logs.get('main.requests') ?? [];
+    if (row === undefined || slots.length < 2 || !this.delete([row.position])) return;
+    const { calledAt, request } = JSON.parse(Buffer.from(row.record).toString());
+    const record = Buffer.from(JSON.stringify({ before: 0, storedAt: calledAt, requests: [request] }));
+    const last = slots.at(-1)?.id ?? '';
+    await this.memory.open('main.requests').append(slots.length, last, `${last.split('-')[0]}-${slots.length}`, record);
+  }
+
+  private delete(positions: readonly number[]): boolean {
+    const others = this.rows.filter(({ position }) => !positions.includes(position));
+    if (others.length + positions.length !== this.rows.length) return false;
+    this.rows = others;
+    return true;
+  }
+
+  /** A response has only two records, so that few rows make a backlog. */
+  private read({ after, texts, positions }: InboxFilter): InboxPage {
+    const rows = this.rows.filter(
+      ({ commit, position, record }) =>
+        commit > Number(after?.from ?? 0) &&
+        (positions?.includes(position) ?? true) &&
+        (texts?.some((text) => Buffer.from(record).includes(text)) ?? true),
+    );
+    const cursor = { server: 'memory', from: String(this.commits), open: [] };
+    return { positions: rows.map(({ position }) => position), rows: rows.slice(0, 2), cursor };
   }
 
   engineOf(link: Link, { hasInbox }: { readonly hasInbox: boolean }): SharedLogEngine {
@@ -54,19 +93,55 @@ export class SimulatedInbox {
         if (!slots.some((slot) => slot.id === id)) void log.append(slots.length, slots.at(-1)?.id ?? '', id, record);
         return slots.findIndex((slot) => slot.id === id);
       };
+      let receipt = 0;
+      const insert = (batch: number, records: readonly Uint8Array[]): void => {
+        if (batch <= receipt) return;
+        receipt = batch;
+        const transaction = this.begin();
+        for (const record of records) void transaction.query('', [Buffer.from(record).toString()]);
+        transaction.commit();
+      };
       const inbox: Inbox = {
+        isUsable: true,
+        isConnected: true,
+        sharesPool: false,
         prepare: async () => undefined,
         insertionOf: (record) => ({ text: '', values: [Buffer.from(record).toString()], problemOf: () => undefined }),
-        mayHaveRows: remote(() => this.rows.length > 0),
-        read: remote(() => ({ rows: this.rows.slice(0, 3), end: this.rows.at(-1)?.position ?? 0 }), link.step),
-        moveToLog: remote((positions, ...write) => {
-          const others = this.rows.filter(({ position }) => !positions.includes(position));
-          if (others.length + positions.length !== this.rows.length) return 'refused';
-          this.rows = others;
-          return appendAtEnd(...write);
-        }, link.step),
+        insert: (...values) =>
+          remote(
+            insert,
+            link.step,
+          )(...values).catch((error: unknown) => {
+            // A statement that has failed for its sender may still arrive.
+            void sleep(this.clock, Math.floor(this.random() * 500)).then(() => insert(...values));
+            throw error;
+          }),
+        announce: () => this.wakes.forEach((wake) => link.isDead || wake()),
+        count: remote(() => this.rows.length),
+        read: remote((filter) => this.read(filter), link.step),
+        moveToLog: remote(
+          (positions, ...write) => (this.delete(positions) ? appendAtEnd(...write) : 'refused'),
+          link.step,
+        ),
       };
-      const calls = { append: remote(log.append), read: remote(log.read), appendAtEnd: remote(appendAtEnd) };
+      const take: SharedLog['appendWith'] = async ({ taken }, ...write) => {
+        const [slot, after] = write;
+        const isFree = slots.length === slot && slots.at(-1)?.id === after;
+        if (!isFree || this.delete(taken?.positions ?? [])) return log.append(...write);
+        this.gone++;
+        return 'gone';
+      };
+      const calls: Partial<SharedLog> = {
+        append: remote(log.append),
+        read: remote(log.read),
+        appendAtEnd: remote(appendAtEnd),
+        appendWith: (options, ...write) => remote(take, options.taken && link.step)(options, ...write),
+        follow: (wake) => {
+          if (name === 'main.requests') this.wakes.add(wake);
+          const unfollow = log.follow(wake);
+          return () => (this.wakes.delete(wake), unfollow());
+        },
+      };
       return { ...log, ...calls, last: remote(() => slots.at(-1)), ...(hasInbox && { inbox }) };
     };
     const tablesOf = () => ({ database: 'shop', schema: 'quorumkit' });

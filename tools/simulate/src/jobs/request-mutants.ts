@@ -20,7 +20,7 @@ export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     name: 'start-before-backlog',
     description: 'A new leader starts a run that a stored request has moved or removed.',
     rule: 'No run starts before the requests from earlier terms are applied.',
-    edits: [['scheduling/job-scheduler.js', 'this.hasBacklog ? notServing(declared) : declared', 'declared']],
+    edits: [['scheduling/job-scheduler.js', 'isWaiting ? notServing(declared) : declared', 'declared']],
   },
   {
     name: 'handler-and-schedule-together',

@@ -1,5 +1,6 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { SlotId, SlotPosition } from '../../log-store/shared-log.js';
+import { rowsAt } from './inbox-statements.js';
 import type { Statement } from './statement-batch.js';
 
 interface EndWrite {
@@ -10,6 +11,12 @@ interface EndWrite {
   readonly record: Uint8Array;
   /** The rows that the record replaces. See `Inbox.moveToLog`. */
   readonly moved?: { readonly table: string; readonly positions: readonly number[] } | undefined;
+}
+
+/** Returns a statement that waits for the lock on which the writers of a side log take turns. */
+export function writersLockOf(table: string, group: string): Statement {
+  const lock = hash('sha256', `${table} ${group}`, 'buffer').readBigInt64BE();
+  return { text: 'SELECT pg_advisory_xact_lock($1)', values: [String(lock)] };
 }
 
 /**
@@ -23,7 +30,6 @@ export function appendAtEndStatements({ table, group, after, id, record, moved }
   readonly write: readonly Statement[];
   readonly find: Statement;
 } {
-  const lock = createHash('sha256').update(`${table} ${group}`).digest().readBigInt64BE();
   const find = {
     text: `SELECT slot FROM ${table} WHERE name = $1 AND slot > $2 AND id = $3`,
     values: [group, after.slot, id],
@@ -31,16 +37,17 @@ export function appendAtEndStatements({ table, group, after, id, record, moved }
   // `SharedLog.append` takes no lock, so the slot can still be taken.
   const insert = `INSERT INTO ${table} SELECT $1, (SELECT max(slot) + 1 FROM ${table} WHERE name = $1), $3, $4
     WHERE EXISTS (SELECT FROM ${table} WHERE name = $1 AND slot = $2 AND id = $5) AND NOT EXISTS (${find.text})
-    ${moved ? `AND cardinality($6::bigint[]) = (SELECT count(*) FROM ${moved.table} WHERE name = $1 AND position = ANY ($6))` : ''}
+    ${moved ? `AND cardinality($6::bigint[]) = (SELECT count(*) FROM ${rowsAt(moved.table, '$1', '$6')})` : ''}
     ON CONFLICT DO NOTHING RETURNING slot`;
   const positions = moved ? [moved.positions.map(String)] : [];
   const write: Statement[] = [
-    { text: 'SELECT pg_advisory_xact_lock($1)', values: [String(lock)] },
+    writersLockOf(table, group),
     { text: insert, values: [...find.values, record, after.id, ...positions] },
   ];
   if (moved)
     write.push({
-      text: `DELETE FROM ${moved.table} USING (${find.text}) AS stored WHERE name = $1 AND position = ANY ($4) RETURNING slot`,
+      text: `DELETE FROM ${moved.table} USING (${find.text}) AS stored
+        WHERE ctid = ANY (ARRAY(SELECT ctid FROM ${rowsAt(moved.table, '$1', '$4')})) RETURNING slot`,
       values: [...find.values, ...positions],
     });
   return { write, find };

@@ -2,11 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { PostgresTables } from './postgres-tables.js';
 import type { PrimarySession } from './primary-session.js';
 import type { Queries } from './server-settings.js';
+import type { Statement, Value } from './statement-batch.js';
 
 /** The `NOTIFY` channel that announces durable appends. A payload names a log and its last durable position. */
 const durableChannel = 'quorumkit_kept';
 /** The minimum interval between announcements in ms. The appends in between share the next one. */
 const notifyEveryMs = 5;
+/** How long the announcement of an append that no caller awaits is delayed, in ms. */
+const quietMs = 250;
 /** The poll interval in ms right after a request or report, when a caller is likely to wait for a result. */
 const pollMsMin = 15;
 /** The poll interval in ms of an idle process that receives requests and reports, which only a leader does. */
@@ -26,6 +29,7 @@ export interface NotifiedLog {
   readonly wakes: ReadonlySet<() => void>;
   /** The position of the last append that is known to be durable. */
   readonly durable: { readonly newest: number; note(slot: number): void };
+  readonly inbox?: { changeProbe(firstParameter: number): Statement | undefined };
 }
 
 /**
@@ -33,8 +37,9 @@ export interface NotifiedLog {
  * pooler, one query polls the ends of all followed logs, at an interval that grows while nothing happens.
  */
 export class AppendNotifications {
-  /** The open logs, each with the last position that a poll has seen. */
-  private readonly logs = new Map<NotifiedLog, number>();
+  /** The open logs, each with what the last poll has seen of it. */
+  private readonly logs = new Map<NotifiedLog, string>();
+  private readonly delayed = new Map<NotifiedLog, NodeJS.Timeout>();
   private readonly unannounced = new Set<NotifiedLog>();
   /** The side logs to which this process has appended while it was their reader. */
   private readonly withheld = new WeakSet<NotifiedLog>();
@@ -48,12 +53,14 @@ export class AppendNotifications {
   constructor(private readonly server: Queries & { isPooled(): boolean }) {}
 
   add(log: NotifiedLog): void {
-    this.logs.set(log, -1);
+    this.logs.set(log, '');
   }
 
   /** Waits until the last request or report has been announced, because the leader rarely polls for those. */
   async delete(log: NotifiedLog): Promise<void> {
     this.logs.delete(log);
+    clearTimeout(this.delayed.get(log));
+    this.delayed.delete(log);
     if (isSideLog(log)) await Promise.race([this.lastAnnouncement, sleep(closeMsMax, undefined, { ref: false })]);
   }
 
@@ -85,6 +92,8 @@ export class AppendNotifications {
 
   /** `NOTIFY` never runs in an append's transaction, where it would hold a server-wide lock during the commit. */
   announce(log: NotifiedLog): void {
+    clearTimeout(this.delayed.get(log));
+    this.delayed.delete(log);
     if (isSideLog(log)) this.expectAppends();
     // Only the leader follows a side log, and it wakes its own reader with `SideLog.grew`.
     if (isSideLog(log) && log.wakes.size > 0) return void this.withheld.add(log);
@@ -95,6 +104,10 @@ export class AppendNotifications {
       this.lastAnnouncement = (delayMs > 0 ? sleep(delayMs) : Promise.resolve()).then(() => this.notifyAll());
     }
     this.unannounced.add(log);
+  }
+
+  announceLater(log: NotifiedLog): void {
+    this.delayed.getOrInsertComputed(log, () => setTimeout(() => this.announce(log), quietMs).unref());
   }
 
   /** Announces the appends that this process meant to read itself, because another may already have been the leader. */
@@ -136,15 +149,16 @@ export class AppendNotifications {
 
   private async poll(logs: readonly NotifiedLog[]): Promise<void> {
     if (logs.length === 0) return;
-    const ends = logs.map(
-      ({ tables }, at) => `(SELECT max(slot) FROM ${tables.log} WHERE name = $${at + 1}) AS "${at}"`,
-    );
-    const { rows } = await this.server.query<Record<number, string | null>>(
-      `SELECT ${ends.join(', ')}`,
-      logs.map(({ name }) => name),
-    );
+    const values: Value[] = [];
+    const ends = logs.map(({ tables, name, inbox }, at) => {
+      const end = `(SELECT max(slot) FROM ${tables.log} WHERE name = $${values.push(name)})`;
+      const rows = inbox?.changeProbe(values.length + 1);
+      values.push(...(rows?.values ?? []));
+      return `concat(${end}, ' ', ${rows?.text ?? `''`}) AS "${at}"`;
+    });
+    const { rows } = await this.server.query<Record<number, string>>(`SELECT ${ends.join(', ')}`, values);
     for (const [at, log] of logs.entries()) {
-      const [seen, end] = [this.logs.get(log), Number(rows[0]?.[at])];
+      const [seen, end = ''] = [this.logs.get(log), rows[0]?.[at]];
       if (seen === undefined || seen === end) continue;
       this.logs.set(log, end);
       if (isSideLog(log)) this.activeAt = performance.now();

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
-import type { Inbox } from '../../log-store/inbox.js';
 import type {
+  AppendOptions,
   Mark,
   Presence,
   PresencePoll,
@@ -17,6 +17,7 @@ import { pooledJobsTimes } from '../engine-options.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { appendAtEndStatements } from './append-at-end.js';
 import { isSideLog, type NotifiedLog } from './append-notifications.js';
+import { appendStatements } from './append-statements.js';
 import { awaitedStandby } from './awaited-standby.js';
 import { passBarrier } from './barriers.js';
 import { DurableSlots } from './durable-slots.js';
@@ -51,7 +52,7 @@ export class PostgresLog implements SharedLog {
   /** Notifications are lost only if their sender dies, because a new connection wakes all followers. */
   readonly pollMs = 10_000;
   readonly fullReadBytes = responseBytes;
-  readonly inbox: Inbox;
+  readonly inbox: PostgresInbox;
   private readonly connections: LogConnections;
   private readonly wakes = new Set<() => void>();
   private readonly tables: PostgresTables;
@@ -73,12 +74,17 @@ export class PostgresLog implements SharedLog {
     this.slots = new PostgresSlots(this.connections, this.tables, group, this.durable);
     this.snapshots = new PostgresSnapshots(this.connections, this.tables, group);
     this.inbox = new PostgresInbox(
-      { connections: this.connections, tables: this.tables },
+      {
+        connections: this.connections,
+        tables: this.tables,
+        moveToLog: (positions, ...write) => this.appendAtEnd(...write, positions),
+        announce: () => shared.notifications.announce(this.notified),
+        writeDurably: (statement) => this.writeDurably([statement], { text: 'SELECT' }),
+      },
       options,
       shared,
-      (positions, ...write) => this.appendAtEnd(...write, positions),
     );
-    this.notified = { tables: this.tables, name: group, wakes: this.wakes, durable: this.durable };
+    this.notified = { tables: this.tables, name: group, wakes: this.wakes, durable: this.durable, inbox: this.inbox };
     shared.notifications.add(this.notified);
   }
 
@@ -115,27 +121,30 @@ export class PostgresLog implements SharedLog {
     return { risksLoss: risks.length > 0, warnings: warnings.filter((warning) => warning !== undefined) };
   }
 
-  async append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
+  append(...write: Parameters<SharedLog['append']>): Promise<'appended' | 'refused'> {
+    return this.appendWith({}, ...write) as Promise<'appended' | 'refused'>;
+  }
+
+  async appendWith(
+    { taken, isQuiet }: AppendOptions,
+    ...[slot, after, id, record]: Parameters<SharedLog['append']>
+  ): Promise<'appended' | 'refused' | 'gone'> {
     const { log } = this.tables;
     const { group } = this.options;
+    const { lock, write } = appendStatements(this.tables, { group, slot, after, id, record, taken });
     const [found] = await this.writeDurably<{ id: string | null; first: string | null }>(
-      [
-        {
-          text: `INSERT INTO ${log} SELECT $1, $2::bigint, $3, $4
-          WHERE EXISTS (SELECT FROM ${log} WHERE name = $1 AND slot = $2::bigint - 1 AND id = $5) ON CONFLICT DO NOTHING`,
-          values: [group, slot, id, record, after],
-        },
-      ],
+      write,
       // An earlier attempt may already have stored the same write.
       {
         text: `SELECT (SELECT id FROM ${log} WHERE name = $1 AND slot = $2) AS id, (SELECT min(slot) FROM ${log} WHERE name = $1) AS first`,
         values: [group, slot],
       },
+      lock,
     );
     if (found !== undefined && (found.first === null || slot < Number(found.first)))
       throw new Error(`Slot ${slot} was removed, so its content can no longer be determined.`);
-    if (found !== undefined && found.id !== id) return 'refused';
-    this.appended(slot);
+    if (found !== undefined && found.id !== id) return taken !== undefined && found.id === null ? 'gone' : 'refused';
+    this.appended(slot, isQuiet);
     return 'appended';
   }
 
@@ -240,10 +249,11 @@ export class PostgresLog implements SharedLog {
   private writeDurably<Row extends QueryResultRow>(
     write: readonly Statement[],
     otherwise: Statement,
+    lock = this.options.group,
   ): Promise<readonly Row[]> {
     const { writer } = this.connections;
     const { group } = this.options;
-    const committing = writer.sharing(group).write<Row>(...write);
+    const committing = writer.sharing(lock).write<Row>(...write);
     const writing = committing.then(({ result, warning, session }) => {
       const hasWritten = Boolean(result.rowCount);
       if (hasWritten && warning === undefined) return result.rows;
@@ -262,9 +272,10 @@ export class PostgresLog implements SharedLog {
     });
   }
 
-  private appended(slot: number): void {
+  private appended(slot: number, isQuiet = false): void {
     this.durable.note(slot);
-    this.shared.notifications.announce(this.notified);
+    if (isQuiet) this.shared.notifications.announceLater(this.notified);
+    else this.shared.notifications.announce(this.notified);
   }
 
   private reportingLoss<Result>(call: Promise<Result>): Promise<Result> {

@@ -4,6 +4,7 @@ import { isDatabaseError } from './installed-pg.js';
 import { destroyConnection, type PostgresClient } from './postgres-client.js';
 import { configuredReadOnly, type Queries, serverId } from './server-settings.js';
 import { sendBatch, type Statement, type Value } from './statement-batch.js';
+import { StatementNames } from './statement-names.js';
 
 export interface Committed<Row extends QueryResultRow> {
   /** The result of the transaction's last statement. */
@@ -30,9 +31,10 @@ interface Exchanged {
 const settingsWith = ({ lockMs }: CallTimeouts): Statement => ({
   text: `SELECT ${serverId} AS server, set_config('transaction_isolation', 'read committed', true),
     set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true),
-    set_config('lock_timeout', '${lockMs}', true), set_config('statement_timeout', '0', true),
+    set_config('lock_timeout', $1, true), set_config('statement_timeout', '0', true),
     set_config('idle_in_transaction_session_timeout', '10000', true),
     CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL THEN set_config('transaction_timeout', '0', true) END`,
+  values: [lockMs],
 });
 /** Starts a transaction regardless of the session's defaults. A server that is configured as read-only stays so. */
 const begin: readonly Statement[] = [
@@ -62,6 +64,7 @@ export class PostgresSession implements Queries {
   private server: string | undefined;
   private warning: string | undefined;
   private hasUnsuitableDefaults = false;
+  private names: StatementNames | undefined;
 
   /** @param abandon - Takes over the client, instead of its being destroyed, if the first query times out. */
   constructor(
@@ -77,7 +80,10 @@ export class PostgresSession implements Queries {
   /** Runs a `SELECT` that writes nothing. The order of the rows is not specified. */
   async query<Row extends QueryResultRow>(text: string, values: Value[] = []): Promise<{ readonly rows: Row[] }> {
     const identified = withServerId(text);
-    const { rows } = await this.measure('read', this.client.query<Row>(identified, values)).catch((error: unknown) => {
+    const response = this.names
+      ? sendBatch(this.client, [{ text: identified, values }], this.names).then(([one]) => one as QueryResult<Row>)
+      : this.client.query<Row>(identified, values);
+    const { rows } = await this.measure('read', response).catch((error: unknown) => {
       if (!isCausedByDefaults(error)) throw error;
       return this.transaction((queries) => queries.query<Row>(identified, values));
     });
@@ -101,7 +107,10 @@ export class PostgresSession implements Queries {
     if (writes.length > 0) statements.push(...before, settings, ...writes.flat(), ...after);
     this.warning = undefined;
     try {
-      const results = await this.measure(writes.length > 0 ? 'write' : 'read', sendBatch(this.client, statements));
+      const results = await this.measure(
+        writes.length > 0 ? 'write' : 'read',
+        sendBatch(this.client, statements, this.names),
+      );
       const resultOf = (statement?: Statement): QueryResult =>
         results[statements.indexOf(statement as Statement)] as QueryResult;
       if (writes.length > 0) this.verify(resultOf(settings).rows);
@@ -142,6 +151,14 @@ export class PostgresSession implements Queries {
   /** Runs a statement that changes the session itself. The connection must not go through a pooler. */
   async configure(text: string): Promise<void> {
     await this.send(this.client.query(text));
+  }
+
+  /** Makes later calls use prepared statements. The connection must not go through a pooler. */
+  async prepareStatements(): Promise<void> {
+    // A plan that scans a table while it is small would be kept while it grows. Avoiding scans inflates the estimated
+    // cost of queries without an alternative, which must not cause their compilation.
+    await this.configure('SET enable_seqscan = off; SET jit = off');
+    this.names = new StatementNames();
   }
 
   close(): void {

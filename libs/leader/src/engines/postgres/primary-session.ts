@@ -45,6 +45,7 @@ export async function connectToPrimary(connector: HostConnector, timeouts: CallT
         'the connection goes through Pgpool-II, which may send reads to a standby: use the address of the server itself, or of PgBouncer',
       );
     await session.configure(stayOpen);
+    await session.prepareStatements();
     return { session, isPooled, state };
   } catch (error) {
     session.close();

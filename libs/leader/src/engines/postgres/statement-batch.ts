@@ -1,5 +1,6 @@
 import type { Client, Connection, QueryResult } from 'pg';
 import { Query } from './installed-pg.js';
+import type { StatementNames } from './statement-names.js';
 
 export type Value = string | number | boolean | Uint8Array | readonly string[];
 
@@ -12,17 +13,22 @@ export interface Statement {
 const queryMethods = methodsOf(Query.prototype);
 
 /**
- * Sends unnamed statements in one round trip, and returns their results in order. They end with a single Sync message,
+ * Sends statements in one round trip, and returns their results in order. They end with a single Sync message,
  * so PostgreSQL runs them as one transaction, and a pooler sends all of them to one server connection. Unlike a
  * transaction of several round trips, a batch cannot be left open by a process that freezes.
  */
-export function sendBatch(client: Client, statements: readonly Statement[]): Promise<readonly QueryResult[]> {
+export function sendBatch(
+  client: Client,
+  statements: readonly Statement[],
+  names?: StatementNames,
+): Promise<readonly QueryResult[]> {
   return new Promise((resolve, reject) => {
     // The text is only for instrumentation that wraps `Client.query`, because `submit` writes the messages.
-    const batch = new Query(statements.map(({ text }) => text).join('; '), (error, results) =>
-      error ? reject(error) : resolve([results].flat()),
-    );
-    client.query(Object.assign(batch, queryMethods, { submit: (to: Connection) => submit(to, statements) }));
+    const batch = new Query(statements.map(({ text }) => text).join('; '), (error, results) => {
+      names?.batchEnded(error);
+      return error ? reject(error) : resolve([results].flat());
+    });
+    client.query(Object.assign(batch, queryMethods, { submit: (to: Connection) => submit(to, statements, names) }));
   });
 }
 
@@ -34,11 +40,13 @@ function methodsOf(prototype: object): Record<string, unknown> {
   return { ...methodsOf(inherited), ...methods };
 }
 
-function submit(connection: Connection, statements: readonly Statement[]): void {
+function submit(connection: Connection, statements: readonly Statement[], names?: StatementNames): void {
   connection.stream.cork();
   for (const { text, values = [] } of statements) {
-    connection.parse({ name: '', text, types: [] }, true);
-    connection.bind({ values: values.map(encode) }, true);
+    const prepared = names?.get(text);
+    const name = prepared ?? names?.add(text) ?? '';
+    if (prepared === undefined) connection.parse({ name, text, types: [] }, true);
+    connection.bind({ statement: name, values: values.map(encode) }, true);
     connection.describe({ type: 'P', name: '' }, true);
     connection.execute({}, true);
   }

@@ -1,6 +1,6 @@
 import type { GroupInput } from '../../group/runtime/group-driver.js';
 import type { SlotId } from '../../log-store/shared-log.js';
-import type { LogCall, LogInput } from './member-effects.js';
+import type { AppendOutcome, LogCall, LogInput } from './member-effects.js';
 import type { SharedLogMemberOptions } from './member-options.js';
 
 /** A lease must outlast its own write and the next one. The rest allows for commit times that vary. */
@@ -77,7 +77,7 @@ export class AdaptiveLease {
     this.readSentAt = undefined;
   }
 
-  private completed(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
+  private completed(id: SlotId, outcome: AppendOutcome, now: number): void {
     const sentAt = this.sentAt.get(id);
     if (sentAt === undefined) return;
     this.sentAt.delete(id);

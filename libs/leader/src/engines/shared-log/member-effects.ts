@@ -1,6 +1,17 @@
 import type { Entry, RaftStatus, Snapshot, TraceEvent } from '@quorumkit/raft';
 import type { AcceptedProposal, ReadAnswer, RejectedProposal } from '@quorumkit/raft/internal';
-import type { Mark, Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
+import type {
+  AppendOptions,
+  Mark,
+  Presence,
+  PresencePoll,
+  Slot,
+  SlotId,
+  StoredSnapshot,
+} from '../../log-store/shared-log.js';
+
+/** See `SharedLog.appendWith`. */
+export type AppendOutcome = 'appended' | 'refused' | 'gone' | 'unknown';
 
 /** The inputs of a member that are specific to a shared log. Most are the results of calls to the log. */
 export type LogInput =
@@ -10,7 +21,7 @@ export type LogInput =
   | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[]; readonly presence?: Exclude<PresencePoll, 'slots'> }
   | { readonly kind: 'readFailed' }
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }
-  | { readonly kind: 'appendCompleted'; readonly id: SlotId; readonly outcome: 'appended' | 'refused' | 'unknown' }
+  | { readonly kind: 'appendCompleted'; readonly id: SlotId; readonly outcome: AppendOutcome }
   | { readonly kind: 'snapshotSaved'; readonly mark: Mark; readonly bytes: number }
   /** The snapshot upload failed. The next one is likely to take as long, so it is delayed in proportion to `bytes`. */
   | { readonly kind: 'snapshotNotSaved'; readonly bytes: number }
@@ -39,6 +50,7 @@ export type LogCall =
       readonly after: SlotId;
       readonly id: SlotId;
       readonly record: Uint8Array;
+      readonly options?: AppendOptions;
     }
   /** Reads the log. If nothing is new, it also checks that the leader's database session (`presence`) is open. */
   | { readonly kind: 'read'; readonly from: number; readonly presence?: Presence }

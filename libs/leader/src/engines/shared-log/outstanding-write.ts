@@ -1,7 +1,7 @@
 import type { LogRecord } from './log-record.js';
 import { encodeRecord } from './log-record.js';
 import type { LogCall } from './member-effects.js';
-import type { SlotId } from '../../log-store/shared-log.js';
+import type { AppendOptions, SlotId } from '../../log-store/shared-log.js';
 
 const firstPauseMs = 10;
 const longestPauseMs = 200;
@@ -25,12 +25,14 @@ export class OutstandingWrite {
     readonly proposals: readonly number[],
     /** The ids of the linearizable reads for which this write confirms leadership. */
     readonly reads: readonly number[],
+    private readonly options?: AppendOptions,
   ) {
     this.bytes = encodeRecord(record);
   }
 
   get call(): LogCall {
-    return { kind: 'append', slot: this.slot, after: this.record.after, id: this.id, record: this.bytes };
+    const { slot, id, options } = this;
+    return { kind: 'append', slot, after: this.record.after, id, record: this.bytes, ...(options && { options }) };
   }
 
   get nextDeadline(): number {

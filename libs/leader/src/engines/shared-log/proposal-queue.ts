@@ -1,4 +1,4 @@
-import type { Proposal } from '@quorumkit/raft/internal';
+import type { GroupProposal as Proposal } from '../../group/runtime/group-driver.js';
 
 const batchEntriesMax = 4096;
 
@@ -24,12 +24,17 @@ export class ProposalQueue {
     return true;
   }
 
-  /** Dequeues as many proposals as fit into one write to the log. The first is included even if it is too large. */
+  /**
+   * Dequeues as many proposals as fit into one write to the log. The first is included even if it is too large. One
+   * that takes rows of the inbox has a write to itself, because that write may fail.
+   */
   next(): readonly Proposal[] {
     let count = 0;
     let bytes = 0;
-    for (const { data } of this.waiting) {
-      if (count === batchEntriesMax || (count > 0 && bytes + data.length > this.limits.batchBytesMax)) break;
+    for (const { data, options } of this.waiting) {
+      const isApart = (options?.taken ?? this.waiting[0]?.options?.taken) !== undefined;
+      if (count === batchEntriesMax || (count > 0 && (isApart || bytes + data.length > this.limits.batchBytesMax)))
+        break;
       bytes += data.length;
       count++;
     }

@@ -195,8 +195,11 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
     const { log } = this.ports;
     switch (call.kind) {
       case 'append': {
-        const { slot, after, id, record } = call;
-        return { kind: 'appendCompleted', id, outcome: await log.append(slot, after, id, record) };
+        const { slot, after, id, record, options } = call;
+        const appending = options && log.appendWith?.(options, slot, after, id, record);
+        const outcome = await (appending ?? log.append(slot, after, id, record));
+        if (outcome === 'gone') options?.onGone?.();
+        return { kind: 'appendCompleted', id, outcome };
       }
       case 'read': {
         const presence = call.presence === undefined ? undefined : await log.pollPresence?.(call.presence, call.from);

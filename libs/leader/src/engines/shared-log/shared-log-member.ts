@@ -5,13 +5,13 @@ import { Claimants } from './claimants.js';
 import { HeldLease } from './held-lease.js';
 import { LogMemory } from './log-memory.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
-import { type LogInput, type MemberEffects, noEffects } from './member-effects.js';
+import { type AppendOutcome, type LogInput, type MemberEffects, noEffects } from './member-effects.js';
 import type { SharedLogMemberOptions } from './member-options.js';
 import { OutstandingWrite } from './outstanding-write.js';
 import { ProposalQueue } from './proposal-queue.js';
 import { TailCheck } from './tail-check.js';
 import type { Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
-import type { GroupInput } from '../../group/runtime/group-driver.js';
+import type { GroupInput, GroupProposal } from '../../group/runtime/group-driver.js';
 
 const noop = { kind: 'noop', data: new Uint8Array() } as const;
 
@@ -387,23 +387,33 @@ export class SharedLogMember {
     return { term, by, after: this.log.tail.id, first: this.log.lastIndex + 1 };
   }
 
-  private send(record: LogRecord, now: number, batch: readonly Proposal[] = []): void {
+  private send(record: LogRecord, now: number, batch: readonly GroupProposal[] = []): void {
     const reads = this.reads;
     this.reads = [];
     const proposals = batch.map(({ id }) => id);
-    this.write = new OutstandingWrite(this.log.tail.slot + 1, this.options.newSlotId(), record, proposals, reads);
+    const options = batch.length === 1 ? batch[0]?.options : undefined;
+    const id = this.options.newSlotId();
+    this.write = new OutstandingWrite(this.log.tail.slot + 1, id, record, proposals, reads, options);
     this.lease.sent(record.by, now);
     this.effects.calls.push(this.write.call);
   }
 
-  private appendCompleted(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
+  private appendCompleted(id: SlotId, outcome: AppendOutcome, now: number): void {
     const { write } = this;
     // Ignore the result of an abandoned write. If it succeeded, it will be read from the log like any other write.
     if (write === undefined || write.id !== id) return;
     if (outcome === 'unknown') return write.unanswered(now);
     this.write = undefined;
     if (outcome === 'refused') this.rejected(write, now);
+    else if (outcome === 'gone') this.unwritten(write);
     else this.written(write, now);
+  }
+
+  /** The slot is still free, so this member still leads. The write has not renewed its lease. */
+  private unwritten({ proposals, reads }: OutstandingWrite): void {
+    for (const id of proposals) this.effects.rejected.push(this.rejection(id));
+    this.reads.unshift(...reads);
+    this.lease.renewImmediately();
   }
 
   private written({ record, slot, id, reads }: OutstandingWrite, now: number): void {

@@ -1,6 +1,19 @@
 import type { InContext } from '../../primitives/in-context.js';
 import type { Entry, Input, PersistBatch, RaftStatus, Snapshot, TraceEvent } from '@quorumkit/raft';
-import type { AcceptedProposal, HandOver, PeerProgress, ReadAnswer, RejectedProposal } from '@quorumkit/raft/internal';
+import type {
+  AcceptedProposal,
+  HandOver,
+  PeerProgress,
+  Proposal,
+  ReadAnswer,
+  RejectedProposal,
+} from '@quorumkit/raft/internal';
+import type { AppendOptions } from '../../log-store/shared-log.js';
+
+/** A proposal with options that only a log on an SQL server uses. */
+export interface GroupProposal extends Proposal {
+  readonly options?: AppendOptions;
+}
 
 /** The Raft inputs that every `GroupDriver` accepts, whether its log is on local disks or on a database server. */
 export type GroupInput = Exclude<Input, { readonly kind: 'message' | 'persisted' | 'postponeTakeover' }>;

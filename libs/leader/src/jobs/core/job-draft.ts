@@ -92,7 +92,9 @@ export class JobDraft {
   /** Whether the history records the due time `at` as missed, and no run exists for it. */
   wasMissed(at: number): boolean {
     const rows = [...this.recorded.history, ...this.rows, ...this.state.open];
-    const own = rows.filter(({ dueAt, key }) => dueAt === at && key === undefined);
+    const own = rows.filter(
+      ({ dueAt, key, reason }) => dueAt === at && key === undefined && reason !== 'data came too late',
+    );
     return own.length > 0 && own.every(({ outcome }) => outcome === 'missed');
   }
 

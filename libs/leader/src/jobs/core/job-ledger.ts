@@ -66,6 +66,7 @@ export class JobLedger {
   private detailBytes = 0;
   private schedules = 0;
   private readonly active = new Set<string>();
+  private dataBytes = 0;
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
   /**
@@ -81,6 +82,11 @@ export class JobLedger {
   /** The record names of the schedules that have a due time or an unfinished run left. */
   get activeSchedules(): ReadonlySet<string> {
     return this.active;
+  }
+
+  /** The total size of the data of the `activeSchedules`. */
+  get activeDataBytes(): number {
+    return this.dataBytes;
   }
 
   /** The jobs and handlers that are recorded, or that the newest leader knows of. */
@@ -170,6 +176,7 @@ export class JobLedger {
     this.detailBytes = 0;
     this.schedules = 0;
     this.active.clear();
+    this.dataBytes = 0;
     this.published = snapshot?.coverage;
     for (const { name, state, history } of jobs) this.replaceHistory(this.keep(name, state), [...history]);
   }
@@ -184,8 +191,8 @@ export class JobLedger {
     if (state === null) {
       this.bytes -= this.ledgerJobs.get(name)?.bytes ?? 0;
       this.detailBytes -= detailBytesOf(this.ledgerJobs.get(name)?.history ?? []);
+      this.deactivate(name);
       if (this.ledgerJobs.delete(name) && targetOf(name).id !== undefined) this.schedules--;
-      this.active.delete(name);
       return;
     }
     const job = this.keep(name, state);
@@ -202,12 +209,19 @@ export class JobLedger {
   private keep(name: string, state: JobState): LedgerJob {
     const isSchedule = targetOf(name).id !== undefined;
     if (isSchedule && !this.ledgerJobs.has(name)) this.schedules++;
-    if (isSchedule && state.retiredAt === undefined) this.active.add(name);
-    else this.active.delete(name);
+    this.deactivate(name);
+    if (isSchedule && state.retiredAt === undefined) {
+      this.active.add(name);
+      this.dataBytes += dataBytesOf(state);
+    }
     const job = this.ledgerJobs.get(name) ?? { state, history: [], bytes: 0 };
     job.state = state;
     this.ledgerJobs.set(name, job);
     return job;
+  }
+
+  private deactivate(name: string): void {
+    if (this.active.delete(name)) this.dataBytes -= dataBytesOf(this.ledgerJobs.get(name)?.state);
   }
 
   /** Shortens the largest job histories to a common size, so that all histories together fit into `bytes`. */
@@ -239,6 +253,10 @@ export class JobLedger {
     job.bytes += bytes;
     this.bytes += bytes;
   }
+}
+
+function dataBytesOf(state: JobState | undefined): number {
+  return typeof state?.data === 'string' ? Buffer.byteLength(state.data) : 0;
 }
 
 /**

@@ -160,6 +160,8 @@ export interface JobCoverage {
   readonly has: readonly string[];
   /** The jobs that other instances declare and the leader does not. */
   readonly lacks: readonly string[];
+  /** Set if the leader takes the rows of PostgreSQL's inbox itself. Otherwise every instance moves them. */
+  readonly takesInbox?: true | undefined;
 }
 
 /** A position in the `RequestLog`, which queues requests such as scheduling a job on PostgreSQL or etcd. */

@@ -54,7 +54,7 @@ export interface JobCaller {
   readonly declaresHandler?: true | undefined;
   /** Set if the calling process was running the job or schedule that the request refers to. */
   readonly isRunning?: true | undefined;
-  /** Set if the request was written in the application's transaction, so that its caller awaits no response. */
+  /** Set if the request was written to the inbox, with or without a transaction, so its caller awaits no response. */
   readonly isInTransaction?: true | undefined;
 }
 
@@ -181,9 +181,14 @@ function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, contex
   const { schedule: next, data, caller } = request;
   if (!context.hasHandler && !caller?.declaresHandler) return rejected('unknown');
   const problem = startedRunProblem(draft.current, request);
+  if (problem !== undefined && caller?.isInTransaction && next.kind === 'once') {
+    draft.rows.push({ dueAt: next.at, outcome: 'missed', attempt: 0, reason: 'data came too late' });
+    // Rows are recorded only with a new state.
+    draft.set({});
+  }
   if (problem !== undefined) return { kind: 'invalid', problem };
   const needsRoom = draft.state.retiredAt !== undefined && changesDueTimes(draft, next);
-  // A committed transaction cannot be told of a rejection, so its caller has checked the limit instead.
+  // The caller of a row in the inbox cannot be told of a rejection, so it has checked the limit instead.
   if (needsRoom && !context.hasRoom && !caller?.isInTransaction) return rejected('tooManySchedules');
   replaceSchedule(draft, { schedule: next, data, isOwn: caller?.isRunning === true, catchUpMs: context.catchUpMs });
   return recorded(draft);

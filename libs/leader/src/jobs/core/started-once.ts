@@ -19,6 +19,13 @@ export function startedRunProblem(job: RecordedJob | undefined, request: JobRequ
   return `The run of ${JSON.stringify(request.job)} with the id ${JSON.stringify(request.id)} at ${new Date(at).toISOString()} has already started with other data, and does not run again. To run it with the new data, change id or at`;
 }
 
+/** Whether `startedRunProblem` could reject the request if this copy of the record were up to date. */
+export function mayHaveStarted(job: RecordedJob | undefined, request: JobRequest, now: number): boolean {
+  if (job === undefined || request.kind !== 'schedule' || request.schedule.kind !== 'once') return false;
+  const { at } = request.schedule;
+  return at <= now && onceAtOf(job.state) === at && digestOf(job.state.data) !== digestOf(request.data);
+}
+
 /** Call it before a schedule is moved or removed, which discards the data of its one-off run. */
 export function rememberStartedData(draft: JobDraft): void {
   const { onceDigests = [] } = draft.state;

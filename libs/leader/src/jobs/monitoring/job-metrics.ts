@@ -100,6 +100,17 @@ export class JobMetrics {
           for (const name of group.jobs.unassigned) unassigned.set(labelsOf(group, name), 1);
       },
     });
+    const used: Gauge = new Gauge({
+      name: 'leader_job_schedules_used_ratio',
+      help: 'Share of the limit on pending schedules that is used',
+      labelNames: ['group', 'node'],
+      registers,
+      collect: () => {
+        used.reset();
+        for (const { config, jobs } of this.groups)
+          if (jobs.isUsed) used.set({ group: config.name, node: config.nodeId }, jobs.usedShare);
+      },
+    });
     const waiting: Gauge = new Gauge({
       name: 'leader_job_requests_waiting',
       help: 'Stored job requests that no leader has applied yet',

@@ -16,12 +16,14 @@ export interface JobSettings {
   /** The default of `JobOptions.graceMs`: how long, in ms, a recorded run may continue after leadership has ended. */
   readonly graceMs?: number | undefined;
   /**
-   * The maximum number of schedules that `LeaderJobs.schedule` may create in one group. Range: 1–100000. Default:
-   * 20000.
+   * The maximum number of schedules that `LeaderJobs.schedule` may create in one group. Range: 1–250000. Default: 20000.
+   * On PostgreSQL, the default is 250000 schedules or 128 MiB of their `data`, whichever is reached first.
    *
-   * The limit exists because every instance holds all schedules in memory. Finished one-off runs and removed schedules
-   * do not count. Their history is kept for 30 days, and the oldest are deleted earlier if there are more than this
-   * number.
+   * The limit exists because every instance holds all schedules in memory. At 80 %, the leader logs a warning. On
+   * PostgreSQL, the limit is approximate, because callers check it before the leader applies their requests.
+   *
+   * Finished one-off runs and removed schedules do not count. Their history is kept for 30 days, and the oldest are
+   * deleted earlier if there are more than this option allows, or 20000 if it is not set.
    */
   readonly schedulesMax?: number | undefined;
   /**
@@ -38,8 +40,8 @@ export function jobSettingsProblems({ graceMs = 0, schedulesMax = 1, overrides =
   const problems: string[] = [];
   if (!isWholeWithin(graceMs, 0, yearMs))
     problems.push(`jobs.graceMs: must be an integer from 0 to ${yearMs}, got ${inspect(graceMs)}`);
-  if (!isWholeWithin(schedulesMax, 1, 100_000))
-    problems.push(`jobs.schedulesMax: must be an integer from 1 to 100000, got ${inspect(schedulesMax)}`);
+  if (!isWholeWithin(schedulesMax, 1, 250_000))
+    problems.push(`jobs.schedulesMax: must be an integer from 1 to 250000, got ${inspect(schedulesMax)}`);
   const types: Readonly<Record<string, string>> = { cron: 'string', timeZone: 'string', disabled: 'boolean' };
   for (const [name, override] of Object.entries(overrides))
     for (const [option, value] of Object.entries(override) as [string, unknown][]) {

@@ -5,8 +5,8 @@ import { type JobReceipt, type JobRequest, clockSkewMsMax } from '../core/job-re
 import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../job-views.js';
 import { listJobs } from '../list-jobs.js';
 import { jobRequestProblem } from '../request-rules.js';
-import type { JobTransaction } from '../requests/request-inbox.js';
 import type { OwnRequests } from '../requests/request-outbox.js';
+import { type JobTransaction, TransactionCall } from '../requests/transaction-call.js';
 import {
   InvalidJobRequestError,
   JobRefusedError,
@@ -85,6 +85,8 @@ export interface RunOptions extends JobTargetOptions {
 export class LeaderJobs {
   /** The pending checks whether a job exists. Concurrent requests for a job share one, so they stay in order. */
   private readonly lookups = new Map<string, Promise<void>>();
+  /** How many calls in transactions are waiting to find their group. Later ones must not overtake them. */
+  private delayed = 0;
   private hasWarned = false;
 
   constructor(private readonly groups: LeaderGroups) {}
@@ -285,8 +287,16 @@ export class LeaderJobs {
   private async requestIn(transaction: JobTransaction, request: JobRequest, group: string | undefined): Promise<void> {
     if (typeof transaction?.query !== 'function')
       throw new InvalidJobRequestError('transaction must have a method query(text, values), as a client of pg has');
-    if (this.groups.options.ignoresTransactions === true) await this.request(request, group);
-    else await this.withOutbox(request, group, (outbox) => outbox.sendIn(transaction, request));
+    if (this.groups.options.ignoresTransactions === true) return void (await this.request(request, group));
+    const groups = this.groupsFor(request, group);
+    const call = new TransactionCall(transaction);
+    const haveStarted = groups.every(({ replica }) => replica?.status !== undefined);
+    if (this.delayed > 0 || !haveStarted || !isKnown(request.job, groups)) {
+      call.mark();
+      this.delayed++;
+      await this.awaitJob(request.job, group).finally(() => this.delayed--);
+    }
+    await this.outboxFor(request, groups).sendIn(call, request);
   }
 
   private request(request: JobRequest, group: string | undefined): Promise<JobReceipt> {
@@ -298,19 +308,31 @@ export class LeaderJobs {
     groupName: string | undefined,
     send: (outbox: OwnRequests) => Promise<Result>,
   ): Promise<Result> {
+    const groups = this.groupsFor(request, groupName);
+    await this.awaitJob(request.job, groupName);
+    return send(this.outboxFor(request, groups));
+  }
+
+  private groupsFor(request: JobRequest, groupName: string | undefined): readonly HostedGroup[] {
     const problem = jobRequestProblem(request);
     if (problem !== undefined) throw new InvalidJobRequestError(problem);
+    return this.groupsCalled(groupName);
+  }
+
+  /** Waits until the groups have started, and know whether the job exists. */
+  private async awaitJob(job: string, groupName: string | undefined): Promise<void> {
     const groups = this.groupsCalled(groupName);
     await started(groups);
-    const key = JSON.stringify([groupName, request.job]);
-    if (this.lookups.has(key) || !isKnown(request.job, groups))
-      await this.lookups.getOrInsertComputed(key, () =>
-        lookUp(request.job, groups).finally(() => this.lookups.delete(key)),
-      );
-    const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
-    if (request.kind === 'schedule' && group.config.isSingleProcess) this.warnOfVolatileSchedule(request.job);
+    const key = JSON.stringify([groupName, job]);
+    if (this.lookups.has(key) || !isKnown(job, groups))
+      await this.lookups.getOrInsertComputed(key, () => lookUp(job, groups).finally(() => this.lookups.delete(key)));
+  }
+
+  private outboxFor({ kind, job }: JobRequest, groups: readonly HostedGroup[]): OwnRequests {
+    const group = groupWith(job, groups, { needsHandler: kind === 'schedule' });
+    if (kind === 'schedule' && group.config.isSingleProcess) this.warnOfVolatileSchedule(job);
     // `RequestOutbox` batches the requests, and stores them in the `RequestLog` or sends them to the leader.
-    return send(group.jobs.outbox);
+    return group.jobs.outbox;
   }
 
   private warnOfVolatileSchedule(job: string): void {

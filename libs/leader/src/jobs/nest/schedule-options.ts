@@ -3,7 +3,7 @@ import { stepProblem } from '../calendar/cron-steps.js';
 import type { Schedule } from '../calendar/schedule.js';
 import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
 import { zoneCalled } from './cron-schedule.js';
-import type { JobTransaction } from '../requests/request-inbox.js';
+import type { JobTransaction } from '../requests/transaction-call.js';
 
 interface Common {
   /** The schedule's id, which is unique within the handler. It has 1–200 characters and no control characters. */

@@ -1,88 +1,28 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { Test } from '@nestjs/testing';
-import { Client } from 'pg';
-import { hasPooler, hasPostgres, startPooler, startPostgres, type TestServer, until } from '@toystore/harness';
+import { describe, expect, it, jest } from '@jest/globals';
+import { hasPooler, hasPostgres, startPooler, startPostgres, until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
-import { postgres } from '../../engines/postgres/index.js';
-import { singleProcess } from '../../group/options/single-process.js';
-import type { SoleGroupOptions } from '../../nest/leader-module-options.js';
-import { publicMessage } from '../../nest/http/public-text.js';
-import { LeaderModule } from '../../nest/leader.module.js';
-import { InvalidJobRequestError, type LeaderError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
-import { freePort } from '../../testing/free-port.js';
-import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
-import type { JobRun } from '../job-views.js';
+import {
+  asRole,
+  clientOf,
+  newDatabase,
+  nextWeek,
+  now,
+  server,
+  start,
+  stopPolling,
+  withServer,
+} from '../../../test/jobs/postgres-jobs.js';
 import { RequestInbox } from '../requests/request-inbox.js';
-import { LeaderJob } from './leader-job.decorator.js';
-import { LeaderJobs } from './leader-jobs.js';
+import { singleProcess } from '../../group/options/single-process.js';
+import { postgres } from '../../engines/postgres/index.js';
+import { publicMessage } from '../../nest/http/public-text.js';
+import { InvalidJobRequestError, type LeaderError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
+import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 
 jest.setTimeout(120_000);
 
-const now = () => new Date();
-const nextWeek = new Date(Date.now() + 7 * 86_400_000);
-let server: TestServer;
-let databases = 0;
-
-async function clientOf(url: string, ...statements: string[]): Promise<Client> {
-  const client = new Client(url).on('error', () => undefined);
-  await client.connect();
-  afterTest(() => client.end());
-  for (const statement of statements) await client.query(statement);
-  return client;
-}
-
-async function newDatabase(options = ''): Promise<string> {
-  const url = new URL(server.url);
-  url.pathname = `shop${++databases}`;
-  await clientOf(server.url, `CREATE DATABASE shop${databases} ${options}`);
-  return url.href;
-}
-
-const asRole = (url: string, username: string): string => Object.assign(new URL(url), { username }).href;
-
-async function start(url: string | undefined, options: Partial<SoleGroupOptions> = {}, module?: object) {
-  const [runs, lines] = [[] as string[], [] as string[]];
-  class Mail {
-    @LeaderJob('mail', { concurrency: 50 })
-    send({ id, data }: JobRun): void {
-      runs.push(data === undefined ? `${id}` : `${id} ${JSON.stringify(data)}`);
-    }
-  }
-  const [id, note] = [`member-${await freePort()}`, (line: string) => void lines.push(line)];
-  const leader = LeaderModule.forRoot({
-    nodeId: id,
-    members: [{ id, url: `http://${id.replace('member-', '127.0.0.1:')}` }],
-    ...(url !== undefined && { engine: postgres(url, { callMs: 30_000 }) }),
-    limits: { deadlineMs: 30_000 },
-    logger: { log: () => undefined, warn: note, error: note },
-    metrics: false,
-    ...options,
-  });
-  const app = await Test.createTestingModule({ imports: [(module ?? leader) as never], providers: [Mail] }).compile();
-  let closed: Promise<void> | undefined;
-  const stop = () => (closed ??= app.close());
-  afterTest(stop);
-  await app.init();
-  const jobs = app.get(LeaderJobs);
-  await until('the handler is recorded', async () => (await jobs.list()).length > 0);
-  /** Lets an ordinary run pass through the scheduler, after which every earlier request has had its effect. */
-  const settled = async (): Promise<string[]> => {
-    await jobs.schedule('mail', { id: 'last', at: now() });
-    await until('the last run', () => runs.includes('last'));
-    runs.splice(runs.indexOf('last'), 1);
-    return runs;
-  };
-  return { jobs, runs, lines, settled, stop };
-}
-
-function stopPolling(): void {
-  const spy = jest.spyOn(RequestInbox.prototype as unknown as { pollIn(): void }, 'pollIn').mockReturnValue();
-  afterTest(() => spy.mockRestore());
-}
-
 (hasPostgres ? describe : describe.skip)('schedule with a transaction on PostgreSQL', () => {
-  beforeAll(async () => void (server = await startPostgres()));
-  afterAll(() => server?.dispose());
+  withServer();
 
   it.each(['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'])(
     'runs the job only after the commit, and blocks no other job meanwhile, at %s',
@@ -121,6 +61,41 @@ function stopPolling(): void {
     expect((await jobs.list()).map(({ id }) => id)).toContain('later');
   });
 
+  describe.each(['writes at once', 'must wait'])('a call that %s', (kind) => {
+    async function prepare() {
+      const url = await newDatabase();
+      const [instance, transaction] = [await start(url), await clientOf(url)];
+      await instance.jobs.unschedule('mail', 'other', { transaction });
+      const spy = jest.spyOn(RequestInbox.prototype, 'isReady', 'get').mockReturnValue(kind === 'writes at once');
+      afterTest(() => spy.mockRestore());
+      const schedule = (id: string, at = now()) => instance.jobs.schedule('mail', { id, at, transaction });
+      return { ...instance, transaction, schedule };
+    }
+
+    it.each(['ROLLBACK', 'ROLLBACK TO step'])('has no effect if a sibling rejects and causes a %s', async (undo) => {
+      const { transaction, schedule, settled } = await prepare();
+      await transaction.query('BEGIN; SAVEPOINT step');
+
+      const calls = [schedule('ada'), schedule('bob'), schedule('eve', new Date(NaN))];
+      await Promise.all(calls).catch(() => transaction.query(undo));
+      const [first] = await Promise.allSettled(calls);
+      await transaction.query('COMMIT');
+
+      expect(await settled()).toEqual([]);
+      if (kind === 'must wait') expect(String((first as PromiseRejectedResult).reason)).toContain('transaction ended');
+    });
+
+    it.each(['BEGIN', 'BEGIN ISOLATION LEVEL SERIALIZABLE', 'SELECT'])('takes effect after %s', async (first) => {
+      const { transaction, schedule, settled } = await prepare();
+      await transaction.query(first);
+
+      await Promise.all([schedule('ada', nextWeek), schedule('ada'), schedule('bob'), schedule('bob', nextWeek)]);
+      await transaction.query('COMMIT');
+
+      expect(await settled()).toEqual(['ada']);
+    });
+  });
+
   it('applies concurrent calls of one transaction in their order, across several batches', async () => {
     const url = await newDatabase();
     const [{ jobs, runs }, transaction] = [await start(url), await clientOf(url, 'BEGIN')];
@@ -133,21 +108,18 @@ function stopPolling(): void {
     expect(await until('the run', () => runs[0])).toMatch(/ 149"$/);
   });
 
-  it('stores each request once, although several instances find it concurrently', async () => {
+  it('applies each request once, although several instances find it concurrently', async () => {
     stopPolling();
     const url = await newDatabase();
     const [instances, transaction] = [[await start(url), await start(url), await start(url)], await clientOf(url)];
-    const ids = Array.from({ length: 20 }, (_, count) => `tenant-${count}`);
 
-    for (const id of ids) {
+    for (let count = 0; count < 20; count++) {
+      const id = `tenant-${count}`;
       await instances[0]?.jobs.schedule('mail', { id, at: nextWeek, transaction });
-      await Promise.all(instances.map(({ jobs }) => jobs.unschedule('mail', 'other')));
-    }
+      const results = await Promise.all(instances.map(({ jobs }) => jobs.unschedule('mail', id)));
 
-    const { rows } = await transaction.query(
-      `SELECT string_agg(encode(record, 'escape'), '' ORDER BY slot) AS log FROM quorumkit.quorumkit_log WHERE name = 'main.requests'`,
-    );
-    expect((rows[0] as { log: string }).log.match(/tenant-\d+/g)).toEqual(ids);
+      expect(results.filter(Boolean)).toHaveLength(1);
+    }
   });
 
   it('lets a later unschedule win, although no instance has polled', async () => {
@@ -215,7 +187,7 @@ function stopPolling(): void {
     await expect(schedule('bob')).resolves.toBeUndefined();
   });
 
-  it('logs a request that the leader rejects', async () => {
+  it('logs a request that the leader rejects, and records it in the history', async () => {
     const url = await newDatabase();
     const { jobs, lines, runs } = await start(url);
     const [transaction, at] = [await clientOf(url, 'BEGIN'), now()];
@@ -226,18 +198,24 @@ function stopPolling(): void {
     await transaction.query('COMMIT');
 
     await until('the warning', () => lines.some((line) => line.includes('schedule("mail", id "bob") was rejected')));
+    const rows = await until('the end of the run', async () => {
+      const history = await jobs.history('mail', { id: 'bob' });
+      return history.some(({ outcome }) => outcome === 'done') && history;
+    });
+    expect(rows.map(({ outcome, reason }) => reason ?? outcome).sort()).toEqual(['data came too late', 'done']);
   });
 
   it('rejects an invalid call before it writes', async () => {
     const { jobs } = await start(await newDatabase());
     const transaction = { query: jest.fn(async () => undefined) };
 
-    await expect(jobs.schedule('other', { id: 'a', at: now(), transaction })).rejects.toThrow(UnknownJobError);
     await expect(jobs.schedule('mail', { id: 'a', cron: 'x', transaction })).rejects.toThrow(InvalidJobRequestError);
     await expect(jobs.unschedule('mail', '', { transaction })).rejects.toThrow(InvalidJobRequestError);
     for (const other of [null, {}, 'tx'] as never[])
       await expect(jobs.unschedule('mail', 'a', { transaction: other })).rejects.toThrow('query(text, values)');
     expect(transaction.query).not.toHaveBeenCalled();
+    await expect(jobs.schedule('other', { id: 'a', at: now(), transaction })).rejects.toThrow(UnknownJobError);
+    expect(transaction.query.mock.calls).toEqual([[expect.stringMatching(/^DECLARE /), []]]);
   });
 
   it('rejects a connection to another database, to another installation and to a copy', async () => {
@@ -395,6 +373,49 @@ function stopPolling(): void {
       await until('the run', () => runs.includes('ada'));
     },
   );
+
+  (hasPooler('pgbouncer') ? describe : describe.skip)('behind PgBouncer [needs a POSIX shell]', () => {
+    async function startPooled(size: number) {
+      const own = await startPostgres();
+      afterTest(() => own.dispose());
+      const pooler = await startPooler('pgbouncer', own, ['pool_mode=transaction', `default_pool_size=${size}`]);
+      afterTest(() => pooler.dispose());
+      return { url: pooler.url, transaction: await clientOf(pooler.url) };
+    }
+
+    it("writes although the engine's connection has timed out, because the pool is full", async () => {
+      const { url, transaction } = await startPooled(1);
+      const { jobs, runs } = await start(url, { engine: postgres(url, { callMs: 1000 }) });
+      const isReady = jest.spyOn(RequestInbox.prototype, 'isReady', 'get');
+      afterTest(() => isReady.mockRestore());
+      await jobs.unschedule('mail', 'ada', { transaction });
+      await transaction.query('BEGIN');
+      await until('the timeout', () => !(isReady.mock.contexts[0] as RequestInbox).isReady, 60_000);
+
+      await jobs.schedule('mail', { id: 'ada', at: now(), transaction });
+      await transaction.query('COMMIT');
+
+      await until('the run', () => runs.includes('ada'), 60_000);
+    });
+
+    it('rejects other data for a run whose start this instance has not seen', async () => {
+      const { url, transaction } = await startPooled(5);
+      const [worker, api] = [await start(url), await start(url, { lead: false })];
+      const at = now();
+      await worker.jobs.pause('mail');
+      await api.jobs.schedule('mail', { id: 'ada', at, data: 1 });
+      await until('the schedule', async () => (await api.jobs.list()).length > 1);
+      await worker.jobs.resume('mail');
+      await until('the run', () => worker.runs.length > 0);
+
+      await transaction.query('BEGIN');
+      const correction = api.jobs.schedule('mail', { id: 'ada', at, data: 2, transaction });
+
+      // A busy machine may not catch up within the second, which also rejects.
+      await expect(correction).rejects.toThrow(/already started|no leader/i);
+      await expect(api.jobs.schedule('mail', { id: 'ada', at, data: 1, transaction })).resolves.toBeUndefined();
+    });
+  });
 });
 
 describe('schedule with a transaction on no database', () => {

@@ -15,9 +15,12 @@ export interface RequestChannel {
   readonly inbox?: RequestInbox | undefined;
   /** Why this process may send no request, however long it waits. */
   readonly refusal?: Error | undefined;
-  deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
-  /** Returns the job records as they will be after every request that was delivered before the call. */
-  expectedJobs(deadline: number): Promise<ExpectedJobs>;
+  /** @param areCertain - Whether the callers need not wait for the leader's result. See `CertainSchedules`. */
+  deliver(requests: readonly JobRequest[], deadline: number, areCertain: boolean): Promise<readonly Delivery[]>;
+  /** Waits until a leader has applied the requests that were stored before the call, but not beyond the deadline. */
+  settle?(deadline: number): Promise<void>;
+  /** Returns the records of these requests' jobs as they will be after every request that was delivered earlier. */
+  expectedJobs(deadline: number, requests: readonly JobRequest[]): Promise<ExpectedJobs>;
   /** Queries a log index that covers every write that was acknowledged before the call. */
   readIndex(leader: MemberOptions, timeoutMs: number): Promise<number>;
   /** Queries how many stored requests no leader has applied yet. */

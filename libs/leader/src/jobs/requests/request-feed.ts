@@ -2,8 +2,10 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobResponse, JobRequest } from '../core/job-request.js';
+import { recordName } from '../core/record-name.js';
 import type { JobScheduler } from '../scheduling/job-scheduler.js';
 import type { ReadMark } from '../scheduling/request-barrier.js';
+import { InboxQueue, type Take } from './inbox-queue.js';
 import { type StoredBatch, batchLength, storedRequestProblem } from './request-batch.js';
 
 const tryAgainMs = 250;
@@ -13,16 +15,23 @@ const tryAgainMs = 250;
  */
 const awaitedMs = 1000;
 
-/** Reads the log of job requests in PostgreSQL or etcd. A callback receives undefined if there was no response. */
+/**
+ * Reads the log of job requests in PostgreSQL or etcd. A callback receives undefined if there was no response. A source
+ * with an inbox first refreshes the `queue` that it is given.
+ */
 export interface RequestSource {
   /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
   watch(wake: (() => void) | undefined): void;
-  last(callback: (position: RequestPosition | undefined) => void): void;
+  last(callback: (position: RequestPosition | undefined) => void, queue?: InboxQueue): void;
   /**
    * Reads consecutive batches of job requests from log position `from` on. The result is empty if there are none.
    * `isComplete` is true if it is known to include every batch that was stored before the call.
    */
-  read(from: number, callback: (batches: readonly StoredBatch[] | undefined, isComplete?: boolean) => void): void;
+  read(
+    from: number,
+    callback: (batches: readonly StoredBatch[] | undefined, isComplete?: boolean) => void,
+    queue?: InboxQueue,
+  ): void;
   /** Called when the job requests at these log positions (inclusive) have been applied and can be removed. */
   applied(from: number, through: number): void;
 }
@@ -53,6 +62,9 @@ interface Pass {
  *
  * The feed works in passes. Each pass finds the end of the log, applies everything up to there, and then notifies the
  * scheduler that it has caught up. A pass thus ends even if requests keep arriving.
+ *
+ * On PostgreSQL, a pass first reads the inbox, and ends with an entry that takes some of its rows. Any request that was
+ * stored before one of those rows is then applied.
  */
 export class RequestFeed {
   /** The read position in the log of job requests. Undefined until PostgreSQL or etcd has responded. */
@@ -60,6 +72,7 @@ export class RequestFeed {
   private pass: Pass | undefined;
   /** When the last complete pass began. The requests that it did not find were stored later, whatever they state. */
   private passedAt = 0;
+  private readonly queue: InboxQueue;
   private unapplied: readonly StoredBatch[] = [];
   private isBusy = false;
   private isWoken = false;
@@ -71,7 +84,12 @@ export class RequestFeed {
     private readonly source: RequestSource,
     private readonly ports: RequestFeedPorts,
   ) {
-    scheduler.awaitStored(() => this.wake());
+    this.queue = new InboxQueue({
+      epochMs: () => ports.clock.epochMs(),
+      committedAfter: () => this.passedAt,
+      released: (name) => scheduler.review(name),
+    });
+    scheduler.awaitStored(() => this.wake(), this.queue);
     source.watch(() => this.wake());
     this.wake();
   }
@@ -89,32 +107,36 @@ export class RequestFeed {
     this.isBusy = true;
     // A pass that continues after a failure began before this call, so another must follow it.
     this.isWoken = this.pass !== undefined;
-    if (this.cursor === undefined) this.locate(this.scheduler.beginRead());
+    if (this.cursor === undefined) this.locate(this.scheduler.beginRead(), this.queue);
     else this.read(this.cursor, this.pass?.mark ?? this.scheduler.beginRead());
   }
 
-  private locate(mark: ReadMark): void {
+  private locate(mark: ReadMark, queue?: InboxQueue): void {
     this.source.last((last) => {
       if (this.isOver) return;
       if (last === undefined) return this.tryAgain();
       this.cursor ??= { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
       this.pass = { mark, end: last.slot };
       this.apply(this.cursor, this.pass);
-    });
+    }, queue);
   }
 
   private read(cursor: Cursor, mark: ReadMark): void {
-    this.source.read(cursor.next, (batches, isComplete) => {
-      if (this.isOver) return;
-      if (batches === undefined) return this.tryAgain();
-      this.unapplied = batches;
-      const last = batches.at(-1);
-      if (last === undefined) return this.endPass(mark);
-      if (isComplete === true) this.pass ??= { mark, end: last.slot };
-      // Any other read may return only a part of the log, so it does not show where the log ends.
-      if (this.pass === undefined) this.locate(mark);
-      else this.apply(cursor, this.pass);
-    });
+    this.source.read(
+      cursor.next,
+      (batches, isComplete) => {
+        if (this.isOver) return;
+        if (batches === undefined) return this.tryAgain();
+        this.unapplied = batches;
+        const last = batches.at(-1);
+        if (last === undefined) return this.endPass(mark);
+        if (isComplete === true) this.pass ??= { mark, end: last.slot };
+        // Any other read may return only a part of the log, so it does not show where the log ends.
+        if (this.pass === undefined) this.locate(mark);
+        else this.apply(cursor, this.pass);
+      },
+      this.pass === undefined ? this.queue : undefined,
+    );
   }
 
   private apply(cursor: Cursor, pass: Pass): void {
@@ -161,9 +183,39 @@ export class RequestFeed {
   private endPass(mark: ReadMark): void {
     this.pass = undefined;
     this.passedAt = mark.at;
-    this.isBusy = false;
+    this.queue.passEnded();
     this.scheduler.caughtUp(mark);
-    if (this.isWoken) this.wake();
+    const take = this.queue.next();
+    if (take === undefined) this.rest({ hasMore: this.queue.isReading });
+    else this.take(take);
+  }
+
+  private take(take: Take): void {
+    const { scheduler, queue, ports } = this;
+    const invalid = new Map(take.requests.flatMap((request) => problemOf(request)));
+    const valid = take.requests.filter((request) => !invalid.has(request));
+    scheduler.decideTogether({
+      requests: valid,
+      take,
+      applied: (responses) => {
+        for (const [offset, response] of responses.entries())
+          if (response.kind !== 'recorded') ports.rejected(valid[offset] as JobRequest, response);
+        for (const [request, response] of invalid) {
+          ports.rejected(request, response);
+          scheduler.review(recordName(request));
+        }
+        this.rest({ hasMore: queue.taken(take) });
+      },
+      gone: () => {
+        queue.failed(take);
+        this.rest({ hasMore: true });
+      },
+    });
+  }
+
+  private rest({ hasMore }: { readonly hasMore: boolean }): void {
+    this.isBusy = false;
+    if (this.isWoken || hasMore) this.wake();
   }
 
   private tryAgain(): void {

@@ -3,12 +3,14 @@ import { Test } from '@nestjs/testing';
 import { afterTest } from '../../../test/after-test.js';
 import { type Link, SimulatedInbox } from '../../../test/jobs/simulated-inbox.js';
 import { seededRandom } from '../../../test/log-store/seeded-random.js';
+import { decodeRecord } from '../../engines/shared-log/log-record.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { sleep } from '../../primitives/clock.js';
 import { ManualClock } from '../../testing/manual-clock.js';
-import type { JobRequest } from '../core/job-request.js';
+import { recordName } from '../core/record-name.js';
 import type { JobRun } from '../job-views.js';
+import { jobsEntryIn } from '../jobs-entry.js';
 import { LeaderJob } from '../nest/leader-job.decorator.js';
 import { LeaderJobs } from '../nest/leader-jobs.js';
 
@@ -16,8 +18,13 @@ jest.setTimeout(120_000);
 
 type Fault = 'kill' | 'failure';
 
-/** Three applications in virtual time. The fault strikes whichever process takes the given step of moving requests. */
-async function simulate(seed: number, fault: Fault, faultyStep: number, { isLeaderUpgraded = true } = {}) {
+/** Three applications in virtual time. The fault strikes whichever process takes the given step on the inbox. */
+async function simulate(
+  seed: number,
+  fault: Fault,
+  faultyStep: number,
+  { isLeaderUpgraded = true, hasMover = false } = {},
+) {
   // Virtual time does not wait for the network.
   jest.spyOn(GroupCalls.prototype, 'status').mockResolvedValue({ kind: 'gone' } as never);
   jest.spyOn(GroupCalls.prototype, 'responds').mockResolvedValue(false);
@@ -68,58 +75,86 @@ async function simulate(seed: number, fault: Fault, faultyStep: number, { isLead
     return living[Math.floor(random() * living.length)]?.jobs as LeaderJobs;
   };
   const pause = () => sleep(clock, Math.floor(random() ** 3 * 200));
-  const committed: string[] = [];
   const expectedRuns: string[] = [];
+  const versions = new Map<string, number>();
+  const stubbornly = async (call: () => Promise<unknown>): Promise<void> => {
+    while ((await Promise.allSettled([call()]))[0].status === 'rejected') await pause();
+  };
+  /** Makes a call in a transaction or without one. A transaction may first be rolled back. */
+  const schedule = async (id: string, at: Date, data?: number): Promise<void> => {
+    if (random() < 0.5) return stubbornly(() => anyJobs().schedule('mail', { id, at, data }));
+    if (random() < 0.25) await anyJobs().schedule('mail', { id: 'rolled back', at, transaction: server.begin() });
+    const transaction = server.begin();
+    await anyJobs().schedule('mail', { id, at, data, transaction });
+    await pause();
+    if (runs.includes(id)) throw new Error(`${id} ran before its commit`);
+    transaction.commit();
+  };
 
-  // Each client makes its calls one after the other, so they must reach the log in that order.
+  // Each client makes its calls one after the other, so they must take effect in that order.
   const client = async (name: string): Promise<void> => {
+    const tomorrow = new Date(clock.epochMs() + 86_400_000);
     for (let count = 0; count < 4; count++) {
       const id = `${name}-${count}`;
       const isRemoved = random() < 0.5;
-      const transaction = server.begin();
-      await anyJobs().schedule('mail', { id, at: new Date(clock.epochMs() + (isRemoved ? 15_000 : 0)), transaction });
-      await pause();
-      if (runs.includes(id)) throw new Error(`${id} ran before its commit`);
-      if (random() < 0.25) continue;
-      transaction.commit();
-      committed.push(`schedule ${id}`);
+      await schedule(id, new Date(clock.epochMs() + (isRemoved ? 30_000 : 0)));
       if (!isRemoved) expectedRuns.push(id);
       else if (random() < 0.5) {
         const removal = server.begin();
         await anyJobs().unschedule('mail', id, { transaction: removal });
         removal.commit();
-        committed.push(`unschedule ${id}`);
-      } else
-        while ((await Promise.allSettled([anyJobs().unschedule('mail', id)]))[0].status === 'rejected') await pause();
+      } else await stubbornly(() => anyJobs().unschedule('mail', id));
+      for (const version of [2 * count, 2 * count + 1]) {
+        await schedule(name, tomorrow, version);
+        versions.set(name, version);
+      }
     }
   };
+  let isOver = !hasMover;
+  void (async () => {
+    while (!isOver) await server.moveFirst().then(pause);
+  })();
   await finished(Promise.all(['x', 'y', 'z'].map(client)));
-  await clock.advance(20_000);
+  isOver = true;
+  await clock.advance(40_000);
 
-  const moved = (server.logs.get('main.requests') ?? [])
+  const changes = (server.logs.get('main') ?? [])
     .slice(1)
-    .flatMap(({ record }) => (JSON.parse(Buffer.from(record).toString()) as { requests: JobRequest[] }).requests)
-    .filter(({ caller }) => caller?.isInTransaction)
-    .map(({ kind, id }) => `${kind} ${id}`);
-  const byClient = (lines: string[]) => [...'xyz'].map((name) => lines.filter((line) => line.includes(` ${name}-`)));
+    .flatMap(({ record }) => decodeRecord(record).entries)
+    .flatMap((entry) => jobsEntryIn(entry)?.changes ?? []);
   expect(steps).toBeGreaterThanOrEqual(faultyStep);
-  expect(byClient(moved)).toEqual(byClient(committed));
+  for (const [id, last] of versions) {
+    const applied = changes
+      .filter(({ name }) => name === recordName({ job: 'mail', id }))
+      .map(({ state }) => Number(state?.data));
+    expect([applied, applied.at(-1)]).toEqual([applied.toSorted((one, other) => one - other), last]);
+  }
+  expect(changes.filter(({ name }) => name.includes('rolled back'))).toEqual([]);
   // A killed leader may have called a method without recording its end, so that the retry repeats it.
   expect((members[0]?.link.isDead ? [...new Set(runs)] : runs).sort()).toEqual(expectedRuns.sort());
   expect(server.rows).toEqual([]);
+  return server;
 }
 
-describe('job requests in transactions, in a simulation', () => {
+describe('job requests in the inbox, in a simulation', () => {
   const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
   const faults = (['kill', 'failure'] as const).flatMap((fault) =>
-    Array.from({ length: 16 }, (_, offset) => [fault, offset + 1] as const),
+    Array.from({ length: Number(process.env['INBOX_STEPS'] ?? 16) }, (_, offset) => [fault, offset + 11] as const),
   );
 
-  it.each(faults)('take effect once and in order despite a %s at step %d', (fault, step) =>
-    simulate(seed + step, fault, step),
-  );
+  it.each(faults)('take effect once and in order despite a %s at step %d', async (fault, step) => {
+    await simulate(seed + step, fault, step);
+  });
 
-  it.each(faults)('reach a leader that has no inbox despite a %s at step %d', (fault, step) =>
-    simulate(seed + 100 + step, fault, step, { isLeaderUpgraded: false }),
-  );
+  it.each(faults)('do so alongside a mover of release 0.11.0 despite a %s at step %d', async (fault, step) => {
+    await simulate(seed + 200 + step, fault, step, { hasMover: true });
+  });
+
+  it.each(faults)('reach a leader that cannot use the inbox despite a %s at step %d', async (fault, step) => {
+    await simulate(seed + 100 + step, fault, step, { isLeaderUpgraded: false });
+  });
+
+  it('are moved while the leader takes them, in some of these runs', async () => {
+    expect((await simulate(2, 'failure', 0, { hasMover: true })).gone).toBeGreaterThan(0);
+  });
 });

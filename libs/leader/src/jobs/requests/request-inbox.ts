@@ -1,30 +1,36 @@
-import { type Inbox, type InboxRow, InboxUnavailableError } from '../../log-store/inbox.js';
+import { randomBytes } from 'node:crypto';
+import { type Inbox, type InboxPage, type InboxRow, InboxUnavailableError } from '../../log-store/inbox.js';
 import type { SharedLog } from '../../log-store/shared-log.js';
-import type { Clock, Timer } from '../../primitives/clock.js';
-import { InvalidOptionsError, LeaderError, NoLeaderError } from '../../primitives/errors/leader-errors.js';
-import { parseJsonFields } from '../../primitives/parse-json.js';
+import { WriteRefusedError } from '../../log-store/write-refused-error.js';
+import { type Clock, type Timer, sleep } from '../../primitives/clock.js';
+import {
+  IndeterminateError,
+  InvalidOptionsError,
+  LeaderError,
+  NoLeaderError,
+} from '../../primitives/errors/leader-errors.js';
 import type { JobRequest } from '../core/job-request.js';
 import type { SideLog } from '../side-log.js';
-import { batchLength, requestIn } from './request-batch.js';
+import { conflictTextOf, decodeInboxRow, encodeInboxRecord, isDueSoon } from './inbox-record.js';
+import { batchLength, batchRequestsMax } from './request-batch.js';
+import type { TransactionCall } from './transaction-call.js';
 
-/**
- * An open transaction of the application, such as a client of `pg` after `BEGIN`, or the manager that TypeORM passes to
- * the callback of `transaction`.
- */
-export interface JobTransaction {
-  /**
-   * Runs one statement, and rejects if it fails. The result is ignored. The placeholders `$1`, `$2` and so on each occur
-   * once, in that order.
-   */
-  query(text: string, values: string[]): PromiseLike<unknown>;
-}
-
+/** After this many requests that no leader has confirmed, a process waits for the result of its next one. */
+export const unconfirmedMax = 2000;
 /**
  * A commit is not announced, because `NOTIFY` would make it take a server-wide lock. This process polls most often right
- * after its own insert.
+ * after its own insert of a run that is due soon.
  */
 const pollMsMin = 15;
 const pollMsMax = 2000;
+/** For other runs, the leader is woken after this time or this many rows, so that it takes many in one entry. */
+const wakeAfterMs = 1000;
+const wakeAfterRows = 256;
+/** How long a caller waits for a leader that takes none of the rows ahead of its request. */
+const stallMs = 1500;
+const pauseMsMax = 100;
+/** How long a transaction waits for the engine's connection to a pooler, whose pool it may itself be filling. */
+const reconnectMs = 1000;
 
 /** Job requests that are moved from the inbox into one slot of the request log. */
 export interface InboxBatch {
@@ -36,9 +42,12 @@ export interface InboxBatch {
 export interface RequestInboxPorts {
   readonly group: string;
   readonly clock: Clock;
-  readonly log: Pick<SideLog, 'useConcurrently'>;
+  readonly log: Pick<SideLog, 'useConcurrently' | 'grew'>;
   /** Whether this process takes part in a group that has a `@LeaderJob` handler. */
   isNeeded(): boolean;
+  /** Whether the latest leader takes the rows itself. */
+  isTaken(): boolean;
+  hasLeader(): boolean;
   /** Resolves when this process takes part in the group, and rejects if it may not send requests. */
   joined(): Promise<void>;
   /** Moves the batch with `Inbox.moveToLog`. Returns false if nothing was moved. */
@@ -47,58 +56,124 @@ export interface RequestInboxPorts {
 }
 
 /**
- * Writes job requests in the application's transactions, and moves the committed ones into the `RequestLog`. Every
- * instance moves them, because the writer may die.
+ * A caller's side of the inbox. It inserts the requests whose result no caller awaits, and tells the leader about them.
+ * Every instance polls, because the writer may die first.
  */
 export class RequestInbox {
-  /** Concurrent calls share it, so that they insert in the order in which they were made. */
-  private preparing: Promise<Inbox> | undefined;
-  private insertedAt = -Infinity;
+  private readonly sender = randomBytes(6).toString('hex');
+  /** It is set once the table is known to be usable. */
+  private inbox: Inbox | undefined;
+  private preparing: Promise<void> | undefined;
+  private batches = 0;
+  private unconfirmed = 0;
+  private unannounced = 0;
+  private urgentAt = -Infinity;
   private timer: Timer | undefined;
   /** When the timer fires. It is -Infinity during a poll, and Infinity if no poll is planned. */
   private pollAt = Infinity;
+  /** When the rows that this process has inserted since the last poll began must be looked for. */
+  private expectedAt = Infinity;
   private isClosed = false;
   private hasWarned = false;
 
   constructor(private readonly ports: RequestInboxPorts) {}
 
-  async insert(request: JobRequest, transaction: JobTransaction): Promise<void> {
+  /** Whether `insert` can be called without awaiting `ready`. */
+  get isReady(): boolean {
+    return this.inbox?.isUsable === true && this.inbox.isConnected;
+  }
+
+  get needsConfirmation(): boolean {
+    return this.unconfirmed >= unconfirmedMax;
+  }
+
+  /** Learns the server's id. If that fails, the last known one is used, and the insert rejects another server. */
+  async ready(): Promise<void> {
+    const { inbox, ports } = this;
+    const preparing = (this.preparing ??= this.prepare().finally(() => (this.preparing = undefined)));
+    if (inbox?.isUsable !== true) return preparing;
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const timer = inbox.sharesPool ? ports.clock.setTimer(ports.clock.now() + reconnectMs, resolve) : undefined;
+    await Promise.race([Promise.allSettled([preparing]), timeout]);
+    timer?.cancel();
+  }
+
+  /** Writes a request in the application's transaction. */
+  async insert(request: JobRequest, call: TransactionCall): Promise<void> {
     const { clock } = this.ports;
-    const record = Buffer.from(JSON.stringify({ calledAt: clock.epochMs(), request }));
-    const inbox = await (this.preparing ??= this.prepare().finally(() => (this.preparing = undefined)));
-    const { text, values, problemOf } = inbox.insertionOf(record);
-    try {
-      await transaction.query(text, values);
-    } catch (cause) {
-      const problem = problemOf(cause);
-      // Any other error stays as it is, because the application may repeat its transaction for certain codes.
-      throw problem === undefined ? cause : Object.assign(this.setupError(problem), { cause });
-    } finally {
-      this.insertedAt = clock.now();
-      this.pollIn(pollMsMin);
-    }
+    const now = clock.epochMs();
+    const record = encodeInboxRecord(request, now);
+    await call.insert(
+      (condition) => (this.inbox as Inbox).insertionOf(record, condition),
+      (problem) => this.setupError(problem),
+    );
+    const isUrgent = isDueSoon(request, now) || !this.ports.isTaken();
+    if (isUrgent) this.urgentAt = clock.now();
+    this.pollIn(isUrgent ? pollMsMin : wakeAfterMs);
   }
 
   /**
-   * Returns the result of a `read` that began when every request that was committed before this call was in the log.
-   * While the inbox is empty, that costs no additional round trip.
+   * Stores the requests with one statement. Resolves to false, and stores nothing, if they must go through the log.
+   *
+   * @throws IndeterminateError
    */
-  async afterCommitted<Result>(log: SharedLog, read: () => Promise<Result>, deadline = Infinity): Promise<Result> {
-    const { inbox } = log;
-    const [mayHaveRows, result] = await Promise.all([inbox?.mayHaveRows(), read()]);
-    if (inbox === undefined || mayHaveRows === false) return result;
+  async deposit(requests: readonly JobRequest[], deadline: number): Promise<boolean> {
+    const { inbox, ports } = this;
+    const { clock } = ports;
+    if (inbox?.isUsable !== true || !ports.isTaken() || this.needsConfirmation) return false;
+    const [now, batch] = [clock.epochMs(), ++this.batches];
+    const records = requests.map((request) => encodeInboxRecord(request, now, this.sender));
+    for (let isInDoubt = false; ; await sleep(clock, pauseMsMax / 2)) {
+      try {
+        await inbox.insert(batch, records);
+        break;
+      } catch (cause) {
+        if (!isInDoubt && cause instanceof WriteRefusedError) return false;
+        if (clock.now() >= deadline || this.isClosed)
+          throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
+        isInDoubt = true;
+      }
+    }
+    this.unconfirmed += requests.length;
+    this.unannounced += requests.length;
+    if (this.unannounced >= wakeAfterRows || requests.some((request) => isDueSoon(request, now))) this.wake(inbox);
+    else this.pollIn(wakeAfterMs);
+    return true;
+  }
+
+  /** Call it when a leader has applied a request for which `clearWay` ran while `needsConfirmation` was set. */
+  confirm(): void {
+    if (this.needsConfirmation) this.unconfirmed = 0;
+  }
+
+  /**
+   * Removes the committed rows that must take effect before these requests, so that the caller can append them to the
+   * log. A few rows are moved into the log, and many are left to the leader. Resolves to false if there were none.
+   */
+  async clearWay(log: SharedLog, requests?: readonly JobRequest[]): Promise<boolean> {
+    const inbox = log.inbox as Inbox;
+    const texts = requests && [...new Set(requests.map(conflictTextOf))];
+    if (this.needsConfirmation) texts?.push(this.sender);
+    const first = await inbox.read({ texts });
     // Later rows are left for later, so that the loop ends even if requests keep arriving.
-    const { rows: first, end } = await inbox.read();
-    for (let rows = first; rows[0] !== undefined && rows[0].position <= end;) {
-      if (this.ports.clock.now() >= deadline)
-        throw new Error('the requests of earlier transactions were not stored in time');
+    const end = first.positions.at(-1);
+    if (end === undefined) return false;
+    let { rows } = await this.awaitLeader(inbox, first, { texts, leftMax: batchRequestsMax, deadline: Infinity });
+    while (rows[0] !== undefined && rows[0].position <= end) {
       const batch = firstBatchOf(rows);
       const isMoved = await this.ports.move(log, batch);
       if (isMoved && batch.positions.at(-1) === end) break;
       rows = rows.slice(batch.positions.length);
-      if (!isMoved || rows.length === 0) ({ rows } = await inbox.read());
+      if (!isMoved || rows.length === 0) ({ rows } = await inbox.read({ texts }));
     }
-    return read();
+    return true;
+  }
+
+  /** Waits until the rows that were committed before the call are gone. Resolves to false if there were none. */
+  async awaitTaken({ inbox }: SharedLog, deadline: number): Promise<boolean> {
+    const first = await (inbox as Inbox).read({});
+    await this.awaitLeader(inbox as Inbox, first, { texts: undefined, leftMax: 0, deadline });
+    return first.positions.length > 0;
   }
 
   /** Begins to poll once that is needed. */
@@ -111,19 +186,53 @@ export class RequestInbox {
     this.timer?.cancel();
   }
 
-  private async prepare(): Promise<Inbox> {
+  /** Waits while a leader is taking the rows of `first`, until only `leftMax` remain. Returns the last page read. */
+  private async awaitLeader(
+    inbox: Inbox,
+    first: InboxPage,
+    { texts, leftMax, deadline }: { texts: readonly string[] | undefined; leftMax: number; deadline: number },
+  ): Promise<InboxPage> {
+    const { clock, isTaken, hasLeader } = this.ports;
+    const end = first.positions.at(-1) ?? 0;
+    const leftIn = ({ positions }: InboxPage): number => positions.findLastIndex((position) => position <= end) + 1;
+    let [page, stallsAt] = [first, clock.now() + stallMs];
+    for (let pauseMs = 4; leftIn(page) > leftMax && isTaken() && hasLeader(); pauseMs *= 2) {
+      if (clock.now() >= Math.min(deadline, stallsAt)) break;
+      this.wake(inbox);
+      await sleep(clock, Math.min(pauseMs, pauseMsMax), deadline);
+      const left = leftIn(page);
+      page = await inbox.read({ texts });
+      if (leftIn(page) < left) stallsAt = clock.now() + stallMs;
+    }
+    return page;
+  }
+
+  private wake(inbox: Inbox): void {
+    this.unannounced = 0;
+    this.ports.log.grew();
+    inbox.announce();
+  }
+
+  private async prepare(): Promise<void> {
     const { group, clock, log } = this.ports;
     const began = clock.now();
     try {
       await this.ports.joined();
-      return await log.useConcurrently(async ({ inbox }) => {
-        await inbox?.prepare();
-        return inbox as Inbox;
-      });
+      await log.useConcurrently((opened) => this.open(opened));
     } catch (cause) {
       if (cause instanceof InboxUnavailableError) throw this.setupError(cause.message);
       throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });
     }
+  }
+
+  private async open(log: SharedLog): Promise<Inbox> {
+    const inbox = log.inbox as Inbox;
+    const wasUsable = inbox.isUsable;
+    const advice = await inbox.prepare();
+    if (advice !== undefined) this.warnOnce(`a long transaction, such as a backup, can delay jobs. ${advice}`);
+    // A leader must now publish that it takes the rows.
+    if (!wasUsable) this.ports.log.grew();
+    return (this.inbox = inbox);
   }
 
   /** The problem names the database or its roles, and clients receive the message of an `InvalidJobRequestError`. */
@@ -131,40 +240,45 @@ export class RequestInbox {
     return new InvalidOptionsError(`Group ${this.ports.group}`, [`${problem}. Nothing was changed.`]);
   }
 
+  private warnOnce(text: string): void {
+    if (!this.hasWarned) this.ports.warn(text);
+    this.hasWarned = true;
+  }
+
   private pollIn(delayMs: number): void {
     const { clock, log } = this.ports;
-    if (this.isClosed || clock.now() + delayMs >= this.pollAt) return;
+    this.expectedAt = Math.min(this.expectedAt, clock.now() + delayMs);
+    if (this.isClosed || this.expectedAt >= this.pollAt) return;
     this.timer?.cancel();
-    this.pollAt = clock.now() + delayMs;
+    this.pollAt = this.expectedAt;
     this.timer = clock.setTimer(this.pollAt, () => {
-      this.pollAt = -Infinity;
+      [this.pollAt, this.expectedAt] = [-Infinity, Infinity];
       // A failure is ignored, because the group's own log reports an unavailable server.
       void Promise.allSettled([log.useConcurrently((opened) => this.poll(opened))]).then(() => {
         this.pollAt = Infinity;
-        this.pollIn(Math.min(Math.max((clock.now() - this.insertedAt) / 3, pollMsMin), pollMsMax));
+        this.pollIn(Math.min(Math.max((clock.now() - this.urgentAt) / 3, pollMsMin), pollMsMax));
       });
     });
   }
 
   private async poll(log: SharedLog): Promise<void> {
-    try {
-      await log.inbox?.prepare();
-    } catch (error) {
-      if (!(error instanceof InboxUnavailableError && error.exists) || this.hasWarned) throw error;
-      this.hasWarned = true;
-      return this.ports.warn(`this instance does not see the job requests of transactions. ${error.message}`);
-    }
-    await this.afterCommitted(log, () => Promise.resolve());
+    const inbox = await this.open(log).catch((error: unknown) => {
+      if (error instanceof InboxUnavailableError && error.exists)
+        this.warnOnce(`this instance does not see the job requests of transactions. ${error.message}`);
+      throw error;
+    });
+    if ((await inbox.count()) === 0) return;
+    if (this.ports.isTaken()) this.wake(inbox);
+    else await this.clearWay(log);
   }
 }
 
 function firstBatchOf(rows: readonly InboxRow[]): InboxBatch {
-  const parsed = rows.map(({ record }) => parseJsonFields(Buffer.from(record).toString()));
-  const requests = parsed.map(({ request }) => requestIn(request));
-  const length = batchLength(requests);
+  const first = rows.slice(0, batchRequestsMax).map(decodeInboxRow);
+  const batch = first.slice(0, batchLength(first.map(({ request }) => request)));
   return {
-    positions: rows.slice(0, length).map(({ position }) => position),
-    requests: requests.slice(0, length),
-    storedAt: Math.max(...parsed.slice(0, length).map(({ calledAt }) => Number(calledAt) || 0)),
+    positions: batch.map(({ position }) => position),
+    requests: batch.map(({ request }) => request),
+    storedAt: Math.max(...batch.map(({ calledAt }) => calledAt)),
   };
 }

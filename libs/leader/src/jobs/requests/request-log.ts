@@ -17,6 +17,7 @@ import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { type Delivery, type StoredBatch, batchRequestsMax, requestIn } from './request-batch.js';
 import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
+import type { InboxQueue } from './inbox-queue.js';
 import type { RequestSource } from './request-feed.js';
 import { RequestForecast } from './request-forecast.js';
 import { type InboxBatch, RequestInbox } from './request-inbox.js';
@@ -90,6 +91,8 @@ export class RequestLog implements RequestChannel, RequestSource {
         clock: this.clock,
         log: this.log,
         isNeeded: () => replica.status !== undefined && !server.hasOtherSecret && ledger.hasHandler,
+        isTaken: () => ledger.coverage?.takesInbox === true,
+        hasLeader: () => replica.status?.leader !== undefined,
         joined: () => this.joined(),
         move: (log, batch) => this.move(log, batch),
         warn,
@@ -97,16 +100,21 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   /**
-   * Appends the requests as one log record. Resolves when they are durable, with the pending result of each.
+   * Stores the requests in the inbox, or as one log record. Resolves when they are durable, with the pending result of
+   * each.
    *
    * @throws JobRefusedError if the backlog is full, or NoLeaderError if the database did not accept them in time.
    * Nothing was stored in either case.
    * @throws IndeterminateError if it is unknown whether they were stored.
    */
-  async deliver(given: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
-    const { clock, group } = this;
+  async deliver(given: readonly JobRequest[], deadline: number, areCertain: boolean): Promise<readonly Delivery[]> {
+    const { clock, group, inbox } = this;
     this.requireOwnSecret();
     const now = clock.epochMs();
+    if (areCertain && (await inbox?.deposit(given, deadline))) {
+      const receipt = Promise.resolve({ index: this.replica.state.appliedIndex, dueAt: now, replayed: false });
+      return given.map(() => ({ receipt }));
+    }
     // Set a manual run's due time here, because it may be returned to the caller before a leader sees the request.
     const requests = given.map((request) =>
       request.kind === 'run' ? { ...request, dueAt: request.dueAt ?? now } : request,
@@ -115,9 +123,20 @@ export class RequestLog implements RequestChannel, RequestSource {
     try {
       // On a slow server, losing the competition for a new log's first slot can take until the deadline.
       for (let attempts = 0; attempts < 2 || clock.now() < deadline; attempts++) {
-        const batch = await this.log.useConcurrently((log) => this.store(log, requests, deadline));
+        const isConfirming = inbox?.needsConfirmation;
+        const batch = await this.log.useConcurrently(async (log) => {
+          const clearing = clock.now();
+          const [hadRows, tail] = await Promise.all([
+            inbox?.clearWay(log, requests),
+            this.endAfterApplied(log, deadline),
+          ]);
+          // The time that a backlog of the inbox has taken does not count.
+          if (hadRows) deadline += clock.now() - clearing;
+          return this.store(log, hadRows ? await this.endAfterApplied(log, deadline) : tail, requests, deadline);
+        });
         if (batch !== undefined) {
           this.log.grew();
+          if (isConfirming) void this.confirmInbox(batch, deadline);
           return this.results.of(batch, deadline);
         }
         // This append competed with another for one position. The random pause keeps the two from colliding again.
@@ -133,7 +152,22 @@ export class RequestLog implements RequestChannel, RequestSource {
     return this.server.refusal;
   }
 
-  expectedJobs(deadline: number): Promise<ExpectedJobs> {
+  async settle(deadline: number): Promise<void> {
+    const { inbox, ledger } = this;
+    if (inbox === undefined || !ledger.coverage?.takesInbox || !ledger.hasHandler) return;
+    // Another process may have moved the rows into the log.
+    const tail = await this.log.useConcurrently(async (log) => {
+      const [hadRows, end] = await Promise.all([inbox.awaitTaken(log, deadline), endOf(log)]);
+      return hadRows ? endOf(log) : end;
+    });
+    await this.results.untilApplied({ log: logIdOf(tail), slot: tail.slot }, deadline);
+  }
+
+  async expectedJobs(deadline: number, requests: readonly JobRequest[]): Promise<ExpectedJobs> {
+    const { inbox, clock } = this;
+    const clearing = clock.now();
+    if (inbox !== undefined && (await this.log.useConcurrently((log) => inbox.clearWay(log, requests))))
+      deadline += clock.now() - clearing;
     return this.forecast.refresh(deadline);
   }
 
@@ -143,11 +177,11 @@ export class RequestLog implements RequestChannel, RequestSource {
 
   waitingCount(): Promise<number> {
     return this.log.useConcurrently(async (log) => {
-      const tail = await endOf(log);
+      const [rows = 0, tail] = await Promise.all([log.inbox?.count(), endOf(log)]);
       const isApplied = tail.slot <= this.ledger.lastAppliedSlot(logIdOf(tail));
       if (!isApplied && !(await this.catchUp(this.clock.now() + this.replica.config.limits.deadlineMs)))
         throw new Error("the group's log was not read in time");
-      return this.backlogLength(log, tail, await requestsThrough(log, tail));
+      return rows + (await this.backlogLength(log, tail, await requestsThrough(log, tail)));
     });
   }
 
@@ -161,8 +195,8 @@ export class RequestLog implements RequestChannel, RequestSource {
     this.log.watch(poll);
   }
 
-  last(callback: (position: RequestPosition | undefined) => void): void {
-    this.query(callback, async (log) => {
+  last(callback: (position: RequestPosition | undefined) => void, queue?: InboxQueue): void {
+    this.query(callback, queue, async (log) => {
       const end = await endOf(log);
       // Unless a leader has applied the slot, read it again, because only a read proves that it is durable.
       const [tail] = end.slot <= this.ledger.lastAppliedSlot(logIdOf(end)) ? [end] : await log.read(end.slot, 1);
@@ -171,10 +205,15 @@ export class RequestLog implements RequestChannel, RequestSource {
     });
   }
 
-  read(from: number, callback: (batches: readonly StoredBatch[] | undefined, isComplete?: boolean) => void): void {
+  read(
+    from: number,
+    callback: (batches: readonly StoredBatch[] | undefined, isComplete?: boolean) => void,
+    queue?: InboxQueue,
+  ): void {
     let isComplete = false;
     this.query<readonly StoredBatch[]>(
       (batches) => callback(batches, isComplete),
+      queue,
       async (log) => {
         const began = this.clock.now();
         const [end, slots] = await Promise.all([this.isSlow ? log.last?.() : undefined, log.read(from, slotsPerRead)]);
@@ -215,8 +254,9 @@ export class RequestLog implements RequestChannel, RequestSource {
     this.requireOwnSecret();
   }
 
-  private afterCommitted<Result>(log: SharedLog, read: () => Promise<Result>, deadline?: number): Promise<Result> {
-    return this.inbox?.afterCommitted(log, read, deadline) ?? read();
+  private async confirmInbox(batch: StoredBatch, deadline: number): Promise<void> {
+    await this.results.untilApplied(batch, deadline);
+    if (this.ledger.lastAppliedSlot(batch.log) >= batch.slot) this.inbox?.confirm();
   }
 
   /** The backlog's limit does not apply, because these requests are committed. An unknown outcome needs no retry. */
@@ -233,10 +273,10 @@ export class RequestLog implements RequestChannel, RequestSource {
   /** Appends the requests at the end of the log. Returns undefined if nothing was stored. */
   private async store(
     log: SharedLog,
+    tail: Slot,
     requests: readonly JobRequest[],
     deadline: number,
   ): Promise<StoredBatch | undefined> {
-    const tail = await this.afterCommitted(log, () => this.endAfterApplied(log, deadline), deadline);
     const before = await requestsThrough(log, tail);
     const isFull = async (): Promise<boolean> => {
       const unappliedSlots = tail.slot - this.ledger.lastAppliedSlot(logIdOf(tail));
@@ -312,10 +352,11 @@ export class RequestLog implements RequestChannel, RequestSource {
 
   private query<Result>(
     callback: (result: Result | undefined) => void,
+    queue: InboxQueue | undefined,
     work: (log: SharedLog) => Promise<Result>,
   ): void {
     void this.log
-      .use((log) => this.afterCommitted(log, () => work(log)))
+      .use((log) => (log.inbox && queue?.refresh(log.inbox, () => work(log))) ?? work(log))
       .then(
         (result) => {
           this.isFailing = false;

@@ -12,25 +12,38 @@ import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
 import { type JobTarget, recordName } from '../core/record-name.js';
-import { startedRunProblem } from '../core/started-once.js';
+import { type ScheduleLimit, usedShareOf } from '../core/schedule-limit.js';
+import { mayHaveStarted, startedRunProblem } from '../core/started-once.js';
+import { CertainSchedules } from './certain-schedules.js';
 import { type Delivery, batchLength } from './request-batch.js';
 import type { RequestChannel } from './request-channel.js';
-import type { JobTransaction } from './request-inbox.js';
+import { type RequestInbox, unconfirmedMax } from './request-inbox.js';
+import type { TransactionCall } from './transaction-call.js';
 
 const retryMsMin = 50;
 /** The delay before a retry grows to this fraction of the time for which a batch has been failing. */
 const backoffFraction = 1 / 20;
+/** How long a call in a transaction may take to learn whether the run that it changes has started. */
+const catchUpMs = 1000;
 
 interface Call {
   request: JobRequest;
   /** True for a `cancel` whose run has not been chosen yet. */
   needsRun: boolean;
+  /** Whether the caller need not wait for the leader's result. */
+  readonly isCertain: boolean;
   readonly calledAt: number;
   readonly resolve: (receipt: Promise<JobReceipt>) => void;
   readonly reject: (error: unknown) => void;
   /** The error to report at the deadline. It is set once a failed delivery attempt may have had an effect. */
   unknownOutcome?: LeaderError;
   lastFailure?: unknown;
+}
+
+interface OutboxPorts {
+  readonly limit: ScheduleLimit;
+  callerOf(target: JobTarget): JobCaller;
+  catchUp(timeoutMs: number): Promise<void>;
 }
 
 export type OwnRequests = Pick<RequestOutbox, 'send' | 'cancel' | 'sendIn'>;
@@ -45,15 +58,19 @@ export type OwnRequests = Pick<RequestOutbox, 'send' | 'cancel' | 'sendIn'>;
  */
 export class RequestOutbox {
   private readonly waiting = new Set<Call>();
+  private readonly certain: CertainSchedules;
+  /** For each record, the latest call in a transaction that has had to wait. Later ones must not overtake it. */
+  private readonly delayed = new Map<string, Promise<unknown>>();
   private isSending = false;
 
   constructor(
     private readonly replica: GroupReplica,
     private readonly ledger: JobLedger,
     private readonly destination: RequestChannel,
-    private readonly callerOf: (target: JobTarget) => JobCaller,
-    private readonly schedulesMax: number,
-  ) {}
+    private readonly ports: OutboxPorts,
+  ) {
+    this.certain = new CertainSchedules(ledger);
+  }
 
   /**
    * Requests a job change, such as a pause. Resolves once it is applied here, or stored for a leader to apply. A request
@@ -72,24 +89,46 @@ export class RequestOutbox {
   }
 
   /** Writes a request in the application's transaction. It takes effect after the commit. */
-  async sendIn(transaction: JobTransaction, request: JobRequest): Promise<void> {
+  async sendIn(call: TransactionCall, request: JobRequest): Promise<void> {
     const { inbox } = this.destination;
     if (inbox === undefined)
       throw new InvalidJobRequestError(
         `transaction needs the engine postgres(), which group ${this.replica.config.name} does not use: omit it, and make the call after the commit`,
       );
+    const name = recordName(request);
+    const earlier = this.delayed.get(name);
+    const isStale = mayHaveStarted(this.ledger.jobs.get(name), request, this.replica.ports.clock.epochMs());
+    if (earlier === undefined && !isStale && inbox.isReady) return this.insert(inbox, call, request);
+    this.checkedCallerOf(request);
+    call.mark();
+    const inserted = Promise.all([earlier, isStale && this.catchUp(), inbox.isReady || inbox.ready()]).then(() =>
+      this.insert(inbox, call, request),
+    );
+    const settled = Promise.allSettled([earlier, inserted]);
+    this.delayed.set(name, settled);
+    void settled.then(() => this.delayed.get(name) === settled && this.delayed.delete(name));
+    return inserted;
+  }
+
+  private insert(inbox: RequestInbox, call: TransactionCall, request: JobRequest): Promise<void> {
+    const { ledger } = this;
     const caller = this.checkedCallerOf(request);
-    const { activeSchedules } = this.ledger;
-    const needsRoom = request.kind === 'schedule' && !activeSchedules.has(recordName(request));
-    if (needsRoom && activeSchedules.size >= this.schedulesMax)
+    const needsRoom = request.kind === 'schedule' && !ledger.activeSchedules.has(recordName(request));
+    if (needsRoom && usedShareOf(ledger, this.ports.limit) >= 1)
       throw new JobRefusedError(request.job, 'tooManySchedules');
-    await inbox.insert({ ...request, caller: { ...caller, isInTransaction: true } }, transaction);
+    return inbox.insert({ ...request, caller }, call);
+  }
+
+  private catchUp(): Promise<void> {
+    return this.ports.catchUp(catchUpMs).catch((cause: unknown) => {
+      throw new NoLeaderError(this.replica.config.name, catchUpMs, { cause });
+    });
   }
 
   /** Checks the job here, because a stored request may be acknowledged before a leader sees it. */
   private checkedCallerOf(request: JobRequest): JobCaller {
     if (this.destination.refusal) throw this.destination.refusal;
-    const caller = request.caller ?? this.callerOf(request);
+    const caller = request.caller ?? this.ports.callerOf(request);
     const isHandler = caller.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     const problem = startedRunProblem(this.ledger.jobs.get(recordName(request)), request);
@@ -100,8 +139,11 @@ export class RequestOutbox {
   private async enqueue({ request, needsRun }: Pick<Call, 'request' | 'needsRun'>): Promise<JobReceipt> {
     const { ports } = this.replica;
     const caller = this.checkedCallerOf(request);
+    // A request with a `caller` was posted by a process that awaits its result.
+    const isCertain = this.certain.isCertain(request, ports.clock.epochMs()) && request.caller === undefined;
+    const calledAt = ports.clock.now();
     return new Promise((resolve, reject) => {
-      this.waiting.add({ request: { ...request, caller }, needsRun, calledAt: ports.clock.now(), resolve, reject });
+      this.waiting.add({ request: { ...request, caller }, needsRun, isCertain, calledAt, resolve, reject });
       if (!this.isSending) void this.sendAll();
     });
   }
@@ -155,10 +197,11 @@ export class RequestOutbox {
       return calls;
     }
     if (calls.length === 0) return calls;
+    const hasRoom = usedShareOf(this.ledger, this.ports.limit, unconfirmedMax) < 1;
     const delivered =
       replica.status === undefined
         ? Promise.reject(replica.notLeader())
-        : destination.deliver([...requestsOf(calls)], deadline);
+        : destination.deliver([...requestsOf(calls)], deadline, hasRoom && calls.every(({ isCertain }) => isCertain));
     const deliveries = await delivered.catch((error: unknown) => calls.map((): Delivery => ({ error })));
     return calls.filter((call, offset) => {
       const delivery = deliveries[offset] as Delivery;
@@ -172,7 +215,7 @@ export class RequestOutbox {
   /** Completes each `cancel` request, or settles its call if there is nothing to cancel. Returns the calls to send. */
   private async chooseRuns(calls: readonly Call[], deadline: number): Promise<readonly Call[]> {
     const { replica } = this;
-    const expected = await this.destination.expectedJobs(deadline);
+    const expected = await this.destination.expectedJobs(deadline, [...requestsOf(calls)]);
     const now = replica.ports.clock.epochMs();
     return calls.filter((call) => {
       if (!call.needsRun) return true;

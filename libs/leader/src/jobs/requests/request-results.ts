@@ -1,6 +1,7 @@
 import { UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import type { JobLedger } from '../core/job-ledger.js';
+import type { RequestPosition } from '../core/job-record.js';
 import type { JobResponse, JobReceipt, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import type { Delivery, StoredBatch } from './request-batch.js';
@@ -66,7 +67,7 @@ export class RequestResults {
   }
 
   /** Resolves when the batch is applied, when the leader is absent or has stalled, or at the deadline. */
-  private async untilApplied({ log, slot }: StoredBatch, deadline: number): Promise<void> {
+  async untilApplied({ log, slot }: RequestPosition, deadline: number): Promise<void> {
     const { replica, ledger } = this;
     const { clock } = replica.ports;
     let progress = { slot: ledger.lastAppliedSlot(log), at: clock.now() };

@@ -1,6 +1,7 @@
 import { type JobDecision, nextDecisionAt } from '../core/decide-job.js';
 import { type JobState, runningRowOf } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
+import type { ScheduleLimit } from '../core/schedule-limit.js';
 import { HandlerSlots } from './handler-slots.js';
 import { RecordQueue } from './record-queue.js';
 import { RoundRobinQueue } from './round-robin-queue.js';
@@ -35,8 +36,7 @@ export class JobAgenda {
   /** The schedules that have no due time or unfinished run left, oldest first. */
   private readonly retired = new RecordQueue();
 
-  /** @param schedulesMax - The maximum number of active schedules, and also of finished ones that are retained. */
-  constructor(private readonly schedulesMax: number) {}
+  constructor(private readonly limit: ScheduleLimit) {}
 
   get isEmpty(): boolean {
     return this.urgent.isEmpty && this.due.isEmpty;
@@ -47,12 +47,12 @@ export class JobAgenda {
   }
 
   get hasRoom(): boolean {
-    return this.active.size < this.schedulesMax;
+    return this.active.size < this.limit.count;
   }
 
-  /** The oldest retired schedule (one with no runs left), if there are more than `schedulesMax` of them. */
+  /** The oldest retired schedule (one with no runs left), if more are kept than the limit allows. */
   get surplus(): string | undefined {
-    return this.retired.size > this.schedulesMax ? this.retired.first?.name : undefined;
+    return this.retired.size > this.limit.retained ? this.retired.first?.name : undefined;
   }
 
   add(names: Iterable<string>, now: number): void {

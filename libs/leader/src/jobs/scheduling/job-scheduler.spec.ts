@@ -7,6 +7,7 @@ import { JobLedger } from '../core/job-ledger.js';
 import type { JobState } from '../core/job-record.js';
 import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
+import { scheduleLimitOf } from '../core/schedule-limit.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { RunnableJob } from '../ownership/own-attempts.js';
 
@@ -82,7 +83,7 @@ function group(stored?: object, { commitMs = 0, limits }: GroupOptions = {}) {
       owner: { bootId: 'A', url: 'A' },
       clock,
       ledger,
-      schedulesMax: 30_000,
+      limit: scheduleLimitOf(30_000),
       unrecorded: new Set(),
       send: unused,
       probeOwner: unused,

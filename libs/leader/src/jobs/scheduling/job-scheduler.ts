@@ -1,3 +1,4 @@
+import type { TakenRows } from '../../log-store/inbox.js';
 import { type Clock, type Timer, checkIntervalOn } from '../../primitives/clock.js';
 import {
   type DecidingLeader,
@@ -20,8 +21,10 @@ import {
 } from '../core/job-record.js';
 import type { JobResponse, JobRequest, TimedRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
+import { type ScheduleLimit, usedShareOf } from '../core/schedule-limit.js';
 import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
+import type { InboxQueue, Take } from '../requests/inbox-queue.js';
 import { type CallState, JobAgenda } from './job-agenda.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
 import { InitialPause, withLimitedCatchUp } from './initial-pause.js';
@@ -52,27 +55,39 @@ export interface SchedulerPorts {
   readonly jobs: ReadonlyMap<string, RunnableJob>;
   /** The names of this process's jobs whose runs are not recorded in the replicated log. */
   readonly unrecorded: ReadonlySet<string>;
-  readonly schedulesMax: number;
+  readonly limit: ScheduleLimit;
   readonly initialPause?: InitialPause | undefined;
   /**
    * Appends an entry, and calls `settled` when it was applied, rejected or timed out. `ledger.hasApplied` tells whether
-   * it was applied.
+   * it was applied. If not, `isGone` means that it never will be, because one of the `taken` rows is gone.
    */
-  append(entry: JobsEntry, settled: () => void): void;
+  append(entry: JobsEntry, settled: (isGone?: boolean) => void, taken?: TakenRows): void;
   holdsLease(): boolean;
   /** Called when a run's final outcome, written by this leader, has been applied. */
   recorded(name: string, row: StoredRow): void;
   warn(text: string): void;
 }
 
-/** Job requests from the `RequestLog` whose effects go into a single log entry. */
+/** Job requests from the `RequestLog` or from its inbox whose effects go into a single log entry. */
 interface StoredRequests {
   readonly requests: readonly TimedRequest[];
   /** Set if these are the last of the requests that were stored before that mark. */
-  readonly completes: ReadMark | undefined;
+  readonly completes?: ReadMark | undefined;
+  /** Set for requests from the inbox. */
+  readonly take?: Take;
   /** Returns what to record in the log entry: these job requests' position in the request log, and the responses. */
-  receipt(responses: readonly JobResponse[]): AppliedRequests;
+  receipt?(responses: readonly JobResponse[]): AppliedRequests;
   applied(responses: readonly JobResponse[]): void;
+  /** Called instead of `applied` if another process has moved one of the rows into the log. */
+  gone?(): void;
+}
+
+/** The entry that is being appended. */
+interface PendingEntry {
+  readonly entry: JobsEntry;
+  readonly decided: readonly Decided[];
+  readonly stored: StoredRequests | undefined;
+  readonly responses: readonly JobResponse[];
 }
 
 interface PendingRequest {
@@ -90,7 +105,10 @@ interface Round {
    * handlers starts in this entry, because the request may be to pause the handler.
    */
   readonly held: ReadonlySet<string>;
+  readonly take: Take | undefined;
   readonly decided: Decided[];
+  /** The new states of the records that have changed. */
+  readonly states: Map<string, JobState | null>;
   bytes: number;
 }
 
@@ -110,6 +128,7 @@ export class JobScheduler {
    */
   private hasBacklog = false;
   private barrier: RequestBarrier | undefined;
+  private inbox: Pick<InboxQueue, 'expedite' | 'isUsable' | 'isReading'> | undefined;
   private stored: StoredRequests | undefined;
   private readonly calls: MethodCalls;
   private readonly agenda: JobAgenda;
@@ -118,8 +137,7 @@ export class JobScheduler {
   /** See `JobInputs.inheritedLateFrom`. */
   private readonly inheritedLateFrom = new Map<string, number>();
   private readonly flushCallbacks: (() => void)[] = [];
-  private pending:
-    { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
+  private pending: PendingEntry | undefined;
   private coverage: JobCoverage | undefined;
   private readonly initialPause: InitialPause;
   /** The jobs whose `initialPause` (see the `pauseJobs` option) must be set or cleared before other scheduling. */
@@ -139,7 +157,7 @@ export class JobScheduler {
     private readonly others: OtherOwners,
   ) {
     this.calls = new MethodCalls(ports, own);
-    this.agenda = new JobAgenda(ports.schedulesMax);
+    this.agenda = new JobAgenda(ports.limit);
     this.warnings = new SchedulerWarnings(ports);
     this.initialPause = ports.initialPause ?? new InitialPause();
     const now = ports.clock.epochMs();
@@ -158,7 +176,9 @@ export class JobScheduler {
   /** Re-examines all jobs. Call it when this leader begins to serve, and when a job was declared. */
   reviewAll(): void {
     const { clock, jobs, ledger } = this.ports;
-    this.agenda.add([...jobs.keys(), ...this.inDueOrder('')], clock.epochMs());
+    // The entry in flight may create schedules, which the ledger does not have yet.
+    const pending = this.pending?.decided.map(({ name }) => name) ?? [];
+    this.agenda.add([...jobs.keys(), ...this.inDueOrder(''), ...pending], clock.epochMs());
     this.awaitingInitialPause = this.initialPause.pendingOf([...jobs.keys(), ...ledger.jobs.keys()], ledger, jobs);
     this.wake();
   }
@@ -182,9 +202,10 @@ export class JobScheduler {
 
   /**
    * Makes the scheduler wait for stored requests. It calls `read` when it needs a read of their log, and the reader
-   * reports each read with `beginRead` and `caughtUp`.
+   * reports each read with `beginRead` and `caughtUp`. A record for which the `inbox` has rows waits for those too.
    */
-  awaitStored(read: () => void): void {
+  awaitStored(read: () => void, inbox?: JobScheduler['inbox']): void {
+    this.inbox = inbox;
     this.hasBacklog = true;
     this.barrier = new RequestBarrier(read);
   }
@@ -249,10 +270,11 @@ export class JobScheduler {
   private step(): void {
     if (this.isOver || this.pending !== undefined) return;
     this.timer?.cancel();
-    if (this.barrier !== undefined) this.calls.release(this.barrier);
+    if (this.barrier !== undefined) this.calls.release(this.barrier, (name) => this.inbox?.expedite(name) === true);
     // A method may have ended the term.
     if (this.isOver) return;
-    const { agenda, coverage } = this;
+    const { agenda } = this;
+    const coverage = this.unpublishedCoverage();
     const { clock, jobs, ledger, instance, owner } = this.ports;
     this.awaitingInitialPause = this.initialPause.pendingOf(this.awaitingInitialPause, ledger, jobs);
     const stored = this.isPausing ? undefined : this.stored;
@@ -264,25 +286,32 @@ export class JobScheduler {
       request,
       respond: () => undefined,
     }));
-    const decided = this.decideRound({ ledger, entry: id, instance, owner, now, knownThrough }, required);
+    const decided = this.decideRound({ ledger, entry: id, instance, owner, now, knownThrough }, required, stored?.take);
     if (agenda.wakeAt <= now) this.barrier?.awaitTime(agenda.wakeAt);
     // Even a job request that changes nothing goes through the replicated log, so that a deposed leader cannot respond
     // from stale state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
       const responses = responsesTo(required, decided);
       const changes = decided.flatMap(({ change }) => change ?? []);
-      const entry = { ...id, changes, coverage, requests: stored?.receipt(responses) };
+      const entry = { ...id, changes, coverage, requests: stored?.receipt?.(responses) };
       this.sequence++;
       this.coverage = undefined;
       if (stored !== undefined) this.stored = undefined;
-      this.pending = { entry, decided, applied: () => stored?.applied(responses) };
-      return this.append(entry);
+      this.pending = { entry, decided, stored, responses };
+      return this.append(this.pending);
     }
     if (!agenda.isEmpty) return this.wake();
     this.after(Math.min(agenda.wakeAt > now ? agenda.wakeAt - now : Infinity, this.reviewAt - clock.now()), () =>
       this.step(),
     );
     for (const done of this.flushCallbacks.splice(0)) done();
+  }
+
+  private unpublishedCoverage(): JobCoverage | undefined {
+    const takesInbox = this.inbox?.isUsable || undefined;
+    const published = this.ports.ledger.coverageIn(this.term);
+    const coverage = this.coverage ?? (published?.takesInbox === takesInbox ? undefined : published);
+    return coverage && { ...coverage, takesInbox };
   }
 
   private knownThrough(now: number, mark = this.barrier?.lastPassed): number {
@@ -298,12 +327,13 @@ export class JobScheduler {
     this.reviewAt = clock.now() + checkIntervalOn(clock, reviewEveryMs);
     this.agenda.add(jobs.keys(), now);
     this.warnings.review();
+    this.warnings.reviewLimit(usedShareOf(ledger, this.ports.limit), this.ports.limit);
     for (const [job, { handler }] of jobs)
       if (handler) this.warnings.reviewSlots(job, handler, this.agenda.slotsOf(job));
   }
 
   /** @param required - Job requests whose effects must be in the log entry that this call builds. */
-  private decideRound(leader: DecidingLeader, required: readonly PendingRequest[]): readonly Decided[] {
+  private decideRound(leader: DecidingLeader, required: readonly PendingRequest[], take?: Take): readonly Decided[] {
     const { agenda } = this;
     for (const pendingRequest of required) {
       const name = recordName(pendingRequest.request);
@@ -311,10 +341,11 @@ export class JobScheduler {
     }
     const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
     const held = new Set(handlers.flatMap(({ job }) => (this.pendingRequests.has(job) ? job : [])));
-    const round: Round = { leader, held, decided: [], bytes: 0 };
+    const round: Round = { leader, held, take, decided: [], states: new Map(), bytes: 0 };
     if (this.isPausing) return this.decideInitialPause(round);
+    // An entry that takes rows of the inbox may fail, so it has no other decisions.
     const isBelow = (factor: number): boolean =>
-      round.decided.length < factor * changesMax && round.bytes < factor * entryBytesMax;
+      take === undefined && round.decided.length < factor * changesMax && round.bytes < factor * entryBytesMax;
 
     for (let name = agenda.surplus; name !== undefined && isBelow(0.5); name = agenda.surplus) {
       if (this.pendingRequests.has(name)) break;
@@ -338,7 +369,7 @@ export class JobScheduler {
     // twice its usual size limits, so that slots do not stay idle when other due jobs have already filled the entry.
     const turns = handlers.map((each) => ({ ...each, slots: agenda.slotsOf(each.job) }));
     turns.sort((one, other) => one.slots.lastTurn - other.slots.lastTurn);
-    for (const { job, handler, slots } of turns) {
+    for (const { job, handler, slots } of this.inbox?.isReading ? [] : turns) {
       const name = slots.next;
       const mayStart = name !== undefined && isBelow(2) && !held.has(job) && slots.mayStart(name, handler);
       if (!mayStart || round.decided.some((each) => each.name === name)) continue;
@@ -390,16 +421,17 @@ export class JobScheduler {
       runningRowOf(ledger.jobs.get(name)?.state),
       round.leader.now,
     );
+    const isWaiting = this.hasBacklog || (!round.take?.settled.has(name) && this.inbox?.expedite(name));
     const decision = decideJob(round.leader, {
       handler: id === undefined ? undefined : this.handlerIn(round, job),
       isOverrunning: this.own.isOverrunning(name),
-      declared: this.isPausing ? withLimitedCatchUp(declared) : this.hasBacklog ? notServing(declared) : declared,
+      declared: this.isPausing ? withLimitedCatchUp(declared) : isWaiting ? notServing(declared) : declared,
       name,
       isUnrecorded: unrecorded.has(name),
       isUncalled: this.calls.isWaiting(name),
       queuedSince: this.agenda.queuedSince(name),
       inheritedLateFrom: this.inheritedLateFrom.get(job) ?? 0,
-      hasRoom: this.agenda.hasRoom,
+      hasRoom: this.agenda.hasRoom && ledger.activeDataBytes < this.ports.limit.dataBytes,
       ended,
       runningAt,
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
@@ -410,14 +442,14 @@ export class JobScheduler {
   }
 
   /** Returns the handler's state, including the changes collected so far for the next log entry. */
-  private handlerIn({ decided }: Round, job: string): JobState | undefined {
-    const change = decided.findLast((each) => each.name === job && each.change !== undefined)?.change;
-    return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
+  private handlerIn({ states }: Round, job: string): JobState | undefined {
+    return (states.has(job) ? states.get(job) : this.ports.ledger.jobs.get(job)?.state) ?? undefined;
   }
 
   /** Adds a handler's initial state to the log entry. The handler is not dequeued, as it may have requests waiting. */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
+    round.states.set(name, change.state);
     round.decided.push({ name, change, started: undefined, responses: [], pendingRequests: [], needsSlot: false });
   }
 
@@ -443,19 +475,22 @@ export class JobScheduler {
     this.warnings.evaluated(name, state?.problem);
     if (change === undefined && pendingRequests.length === 0) return;
     round.decided.push(decided);
+    if (change !== undefined) round.states.set(name, change.state);
     const rows = [...(change?.rows ?? []), ...(state?.open ?? [])];
     round.bytes += bytesOf(rows) + detailBytesOf(rows) + 2 * (state?.data?.length ?? 0);
   }
 
-  private append(entry: JobsEntry): void {
-    this.ports.append(entry, () => this.actOnEntry());
+  private append(pending: PendingEntry): void {
+    this.ports.append(pending.entry, (isGone) => this.actOnEntry(isGone), pending.stored?.take);
   }
 
-  private actOnEntry(): void {
-    if (this.isOver || this.pending === undefined) return;
-    const { entry, decided, applied } = this.pending;
+  private actOnEntry(isGone = false): void {
+    const { pending } = this;
+    if (this.isOver || pending === undefined) return;
+    const { entry, decided, stored } = pending;
     // Resend the entry unchanged. The first copy may still be committed, and `JobLedger` then ignores the duplicate.
-    if (!this.ports.ledger.hasApplied(entry)) return this.after(tryAgainMs, () => this.append(entry));
+    if (!this.ports.ledger.hasApplied(entry))
+      return isGone ? this.discard(pending) : this.after(tryAgainMs, () => this.append(pending));
     // Wait for a valid lease. Without one, every run would be skipped and restarted as fast as the log can commit.
     if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.actOnEntry());
     this.pending = undefined;
@@ -467,7 +502,21 @@ export class JobScheduler {
       else if (started !== undefined) this.calls.callAfterRequests(name, started);
       responses.forEach((response, offset) => pendingRequests[offset]?.respond(response));
     }
-    applied();
+    stored?.applied(pending.responses);
+    this.step();
+  }
+
+  private discard({ entry, decided, stored }: PendingEntry): void {
+    const { clock, ledger } = this.ports;
+    const now = clock.epochMs();
+    this.pending = undefined;
+    this.coverage ??= entry.coverage;
+    for (const { name } of decided) {
+      const state = ledger.jobs.get(name)?.state ?? null;
+      this.agenda.decided(name, state, { needsSlot: false }, this.callOf(name, { now, knownThrough: now }));
+      this.agenda.addUrgent(name, now);
+    }
+    stored?.gone?.();
     this.step();
   }
 

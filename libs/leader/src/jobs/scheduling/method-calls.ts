@@ -40,7 +40,7 @@ export class MethodCalls {
   }
 
   /** Calls the methods that need not wait any longer. No entry may be in flight, because it could withdraw a start. */
-  release(barrier: RequestBarrier): void {
+  release(barrier: RequestBarrier, awaitsRequests: (name: string) => boolean): void {
     const { clock, jobs, ledger } = this.ports;
     const began = clock.now();
     for (const [name, { ownership }] of this.waiting) {
@@ -49,6 +49,7 @@ export class MethodCalls {
       const { start } = ownership as Ownership;
       const row = rowOf({ name, start }, ledger);
       if (row !== undefined && jobs.get(job)?.servedMs !== undefined && !barrier.covers(start)) return;
+      if (row !== undefined && awaitsRequests(name)) continue;
       this.waiting.delete(name);
       if (row === undefined) continue;
       // A handler's pause does not change its schedules, so it has not withdrawn this start.

@@ -1,6 +1,7 @@
 import type { Clock } from '../../primitives/clock.js';
 import type { HandlerPolicy } from '../core/decide-job.js';
 import { targetOf } from '../core/record-name.js';
+import type { ScheduleLimit } from '../core/schedule-limit.js';
 import { type HandlerSlots, overrunsMaxOf } from './handler-slots.js';
 
 const longWaitMs = 10_000;
@@ -11,6 +12,8 @@ const repeatWaitAfterMs = 300_000;
  */
 const quietMs = 500;
 const repeatCountAfterMs = 60_000;
+const nearLimitShare = 0.8;
+const repeatLimitAfterMs = 3_600_000;
 
 interface Tally {
   readonly count: number;
@@ -64,6 +67,16 @@ export class SchedulerWarnings {
       const isComplete = now - lastAt >= quietMs || now - firstAt >= repeatCountAfterMs;
       if (isComplete && this.log(topic, repeatCountAfterMs, message(count))) this.tallies.delete(topic);
     }
+  }
+
+  reviewLimit(usedShare: number, { count, dataBytes }: ScheduleLimit): void {
+    if (usedShare < nearLimitShare) return;
+    const orData = dataBytes === Infinity ? '' : ` or ${dataBytes / 2 ** 20} MiB of data`;
+    this.log(
+      'limit',
+      repeatLimitAfterMs,
+      `the pending schedules use ${Math.floor(usedShare * 100)} % of the limit of ${count} schedules${orData}, at which new ones are refused. Unschedule some, or see jobs.schedulesMax`,
+    );
   }
 
   reviewSlots(job: string, handler: HandlerPolicy, { running, overrunning, queue, blocked }: HandlerSlots): void {

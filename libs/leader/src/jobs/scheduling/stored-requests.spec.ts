@@ -6,6 +6,7 @@ import { JobLedger } from '../core/job-ledger.js';
 import type { JobState } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
+import { scheduleLimitOf } from '../core/schedule-limit.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { RunnableJob } from '../ownership/own-attempts.js';
 import type { StoredBatch } from '../requests/request-batch.js';
@@ -79,7 +80,7 @@ function group({ hasCronJob = false } = {}) {
       clock,
       ledger,
       jobs,
-      schedulesMax: 10,
+      limit: scheduleLimitOf(10),
       send: unused,
       probeOwner: unused,
       recorded: unused,

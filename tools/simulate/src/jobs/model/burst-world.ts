@@ -1,4 +1,11 @@
-import { JobLedger, JobRuntime, neverDue, type RunnableJob, type Schedule } from '@quorumkit/leader/internal/testing';
+import {
+  JobLedger,
+  JobRuntime,
+  neverDue,
+  type RunnableJob,
+  type Schedule,
+  scheduleLimitOf,
+} from '@quorumkit/leader/internal/testing';
 import { VirtualClock } from '@quorumkit/raft/internal/testing';
 import type { Prng } from '../../world/prng.js';
 import { GuaranteeViolation } from './guarantee-violation.js';
@@ -42,7 +49,7 @@ export function runBurst(random: Prng): void {
     ledger,
     jobs: new Map(Object.entries(calls).map(([name, calledAt]) => [name, handler(calledAt)])),
     unrecorded: new Set(),
-    schedulesMax: 100,
+    limit: scheduleLimitOf(100),
     requests: undefined,
     append: (entry, settled) =>
       time.after(commitMs, () => {

@@ -9,6 +9,7 @@ import {
   type RequestSource,
   type RunnableJob,
   type Schedule,
+  scheduleLimitOf,
 } from '@quorumkit/leader/internal/testing';
 import { VirtualClock } from '@quorumkit/raft/internal/testing';
 import type { Prng } from '../../world/prng.js';
@@ -206,7 +207,7 @@ export class RequestWorld {
       ledger: member.ledger,
       jobs: new Map([['h', job]]),
       unrecorded: new Set<string>(),
-      schedulesMax: 100,
+      limit: scheduleLimitOf(100),
       requests: this.source(),
       holdsLease: () => true,
       recorded: nothing,

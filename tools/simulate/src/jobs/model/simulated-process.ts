@@ -8,6 +8,7 @@ import {
   type RunnableJob,
   type Schedule,
   targetOf,
+  scheduleLimitOf,
 } from '@quorumkit/leader/internal/testing';
 import type { VirtualClock } from '@quorumkit/raft/internal/testing';
 import type { Prng } from '../../world/prng.js';
@@ -65,7 +66,7 @@ export class SimulatedProcess {
       ledger,
       jobs,
       unrecorded,
-      schedulesMax: 100,
+      limit: scheduleLimitOf(100),
       owner: { bootId: this.boot.id, url: member.id },
       append: (entry, settled) => this.term?.append(entry, settled),
       holdsLease: () => this.term?.leads === true && world.time.now >= member.frozenUntil,
