@@ -1,5 +1,6 @@
 import type { RecordedJob } from './core/job-ledger.js';
 import { type JobState, runningRowOf } from './core/job-record.js';
+import { lastOutcomeOf } from './core/last-outcome.js';
 import type { JobCondition, WaitReason } from './job-views.js';
 import { needsAttention } from './needs-attention.js';
 
@@ -29,7 +30,7 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   // A removed schedule can still count as running, because its last attempt occupies a concurrency slot.
   const exists = state.isUnscheduled !== true;
   const hasProblem = exists && state.problem !== undefined;
-  const hasFailed = exists && needsAttention(history.at(-1));
+  const hasFailed = exists && needsAttention(lastOutcomeOf(history));
   const failedEarlier = hasFailed && !hasProblem && now - (state.retiredAt ?? now) > finishedFailingMs;
   const wait = running || !exists || hasProblem ? undefined : waitOf(state, handler, now);
   return {

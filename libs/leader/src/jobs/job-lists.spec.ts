@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import type { StoredRow } from './core/job-record.js';
 import { jobConditions } from './job-conditions.js';
 import { titleOf } from './job-lists.js';
-import type { ListOptions } from './job-views.js';
+import type { ListOptions, MissedReason } from './job-views.js';
 import { listJobs } from './list-jobs.js';
 import { type StoredJob, listsWith } from '../../test/jobs/stored-jobs.js';
 
@@ -14,6 +14,7 @@ const detailed: StoredRow = { ...failed, ...details };
 const done: StoredRow = { dueAt: now - 2000, outcome: 'done', attempt: 1, endedAt: now - 1000 };
 const queued: StoredRow = { dueAt: now - 5000, outcome: 'waiting', attempt: 0 };
 const running: StoredRow = { dueAt: now - 7000, outcome: 'running', attempt: 1 };
+const missed = (reason: MissedReason): StoredRow => ({ dueAt: now - 500, outcome: 'missed', attempt: 0, reason });
 
 it.each<[string, StoredJob, string[], number?]>([
   ['succeeded after a failure', { history: [failed, done] }, []],
@@ -49,6 +50,27 @@ it.each<[string, StoredJob, string[], number?]>([
     expect(schedules?.waitingSince).toEqual(waitMs === undefined ? null : new Date(now - waitMs));
   },
 );
+
+it.each<[string, boolean, StoredRow[]]>([
+  ['failed', true, [failed, missed('paused')]],
+  ['failed', true, [failed, missed('stopped'), missed('cancelled')]],
+  ['failed', true, [failed, missed('still running'), missed('no leader')]],
+  ['done', false, [failed, done, missed('paused')]],
+  ['done', false, [missed('too late'), done, missed('paused')]],
+  ['no leader', true, [done, missed('too late'), missed('no leader'), missed('paused')]],
+  ['too late', true, [missed('too late'), missed('paused')]],
+  ['cancelled', false, [missed('paused'), missed('cancelled')]],
+])('the last outcome of a job, a schedule and its handler is %p, and failing is %p (%#)', (last, failing, history) => {
+  const skipped = { history: [{ ...missed('paused'), dueAt: now - (last === 'cancelled' ? 600 : 0) }] };
+  const schedules = { 'sync/a': skipped, 'sync/b': { history }, 'sync/c': skipped };
+  const lists = listsWith({ report: { history }, sync: { isHandler: true }, ...schedules }, now);
+
+  const statuses = listJobs([lists], {}).filter(({ id }) => id === null || id === 'b');
+
+  expect(statuses.map((job) => [job.last?.reason ?? job.last?.outcome, job.failing ?? false])).toEqual(
+    Array.from({ length: 3 }, () => [last, failing]),
+  );
+});
 
 const groups = [
   listsWith({ 'a/2': { history: [failed] }, z: {}, a: { isHandler: true }, 'a/1': {} }, now),

@@ -1,5 +1,6 @@
 import type { JobLedger, RecordedJob } from './core/job-ledger.js';
 import type { JobState, StoredRow } from './core/job-record.js';
+import { isDeliberateSkip, lastOutcomeOf } from './core/last-outcome.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { FirstItems } from './first-items.js';
 import { type Conditions, conditionsOf } from './job-conditions.js';
@@ -184,8 +185,8 @@ class Tally {
     const willRun = !state.paused && state.problem === undefined;
     if (willRun && state.nextDueAt !== null && state.nextDueAt < (this.nextDueAt ?? Infinity))
       this.nextDueAt = state.nextDueAt;
-    const row = history.at(-1);
-    if (row !== undefined && (this.last === undefined || endOf(row) > endOf(this.last.row))) this.last = { row, name };
+    const row = lastOutcomeOf(history);
+    if (row !== undefined && (this.last === undefined || supersedes(row, this.last.row))) this.last = { row, name };
     if ((state.lastSuccessAt ?? -Infinity) > (this.lastSuccessAt ?? -Infinity))
       this.lastSuccessAt = state.lastSuccessAt;
   }
@@ -220,6 +221,11 @@ export function isIn({ schedules, failing, current, waiting, paused }: JobStatus
 
 export function compare(one: string, other: string): number {
   return one < other ? -1 : Number(one > other);
+}
+
+/** Whether `row` rather than `other` is the last outcome of a handler. The rows belong to two of its schedules. */
+function supersedes(row: StoredRow, other: StoredRow): boolean {
+  return isDeliberateSkip(row) === isDeliberateSkip(other) ? endOf(row) > endOf(other) : isDeliberateSkip(other);
 }
 
 function endOf({ endedAt, lastDueAt, dueAt }: StoredRow): number {

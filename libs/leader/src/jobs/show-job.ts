@@ -2,6 +2,7 @@ import type { Schedule } from './calendar/schedule.js';
 import { failureDetails } from './core/failure-details.js';
 import type { RecordedJob } from './core/job-ledger.js';
 import { type JobState, type StoredRow, runningRowOf } from './core/job-record.js';
+import { lastOutcomeOf } from './core/last-outcome.js';
 import type { JobTarget } from './core/record-name.js';
 import { conditionsOf, isHeld } from './job-conditions.js';
 import type { JobRow, JobStatus } from './job-views.js';
@@ -22,7 +23,7 @@ interface Context {
 export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, handler, now }: Context): JobStatus {
   const { state, history } = recorded;
   const current = runningRowOf(state) ?? state.open[0];
-  const last = history.at(-1);
+  const last = lastOutcomeOf(history);
   const isOnLeader = (handler ?? state).absentSince === undefined && (id === undefined || handler?.isHandler === true);
   const { failing, paused, wait } = conditionsOf(recorded, handler, now);
   const { data, problem: dataProblem } = showData(state.data);

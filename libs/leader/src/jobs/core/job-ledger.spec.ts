@@ -35,6 +35,44 @@ describe('JobLedger, the replicated record of job runs,', () => {
     expect(ledger.jobs.get('a')?.history.at(-1)).toBe(rows.at(-1));
   });
 
+  it.each([
+    [3, 'done failed paused paused paused', '1 3 4'],
+    [3, 'failed stopped cancelled late late', '0 3 4'],
+    [3, 'done late late paused paused', '0 2 4'],
+    [3, 'failed paused paused paused done', '2 3 4'],
+    [3, 'failed done failed done failed', '2 3 4'],
+    [2, 'paused paused paused', '1 2'],
+    [1, 'failed paused paused', '0 2'],
+    [1, 'done late paused paused', '0 1 3'],
+    [1, 'done late paused failed', '3'],
+  ])('lets no missed run evict the last outcome: with historyMax %i, %p keeps %p', (historyMax, outcomes, kept) => {
+    const rows = outcomes.split(' ').map((word, dueAt) => {
+      const reason = word === 'late' ? 'too late' : word;
+      const hasStarted = word === 'done' || word === 'failed';
+      return { dueAt, ...(hasStarted ? { outcome: word, attempt: 1 } : { outcome: 'missed', attempt: 0, reason }) };
+    }) as StoredRow[];
+
+    for (const batches of [[rows], rows.map((row) => [row])]) {
+      const ledger = new JobLedger();
+      const changes = batches.map((batch) => ({ name: 'a', state: { ...state, historyMax }, rows: batch }));
+      ledger.apply(1, { term: 1, sequence: 1, changes });
+
+      expect(ledger.jobs.get('a')?.history.map(({ dueAt }) => dueAt)).toEqual(kept.split(' ').map(Number));
+    }
+  });
+
+  it('keeps the last run that started when missed runs exceed the size limit', () => {
+    const ledger = new JobLedger();
+    const rows = rowsOf(1000, (offset) => (offset === 0 ? {} : { outcome: 'missed', attempt: 0, reason: 'paused' }));
+    const changes = Array.from({ length: 110 }, (_, offset) => ({ name: `job ${offset}`, state, rows }));
+
+    ledger.apply(1, { term: 1, sequence: 1, changes });
+
+    const { history = [] } = ledger.jobs.get('job 0') ?? {};
+    expect(history.length).toBeLessThan(1000);
+    expect([history[0], history.at(-1)]).toEqual([rows[0], rows.at(-1)]);
+  });
+
   it('keeps the same rows with failure details, and at most 4 MiB of those, also across snapshots', () => {
     const [plain, detailed, restored] = [new JobLedger(), new JobLedger(), new JobLedger()];
     const stack = 's'.repeat(900);

@@ -11,6 +11,7 @@ import {
   bytesOf,
 } from './job-record.js';
 import type { JobResponse } from './job-request.js';
+import { evictableOffsetOf } from './last-outcome.js';
 import { recordName, targetOf } from './record-name.js';
 import { type Span, spanFrom } from './run-spans.js';
 
@@ -200,7 +201,7 @@ export class JobLedger {
       this.replaceHistory(job, withoutMissedAfter(withdrawAfter, job.history, state.ran));
     job.history.push(...rows);
     this.account(job, rows, 1);
-    while (job.history.length > Math.max(state.historyMax, 0)) this.dropOldest(job);
+    while (job.history.length > state.historyMax && evictableOffsetOf(job.history) >= 0) this.dropOldest(job);
     for (const { key, dueAt } of [...rows, ...state.open])
       if (key !== undefined) this.keys.set(`${key} ${name}`, dueAt);
     while (this.keys.size > keysMax) this.keys.delete(this.keys.keys().next().value as string);
@@ -244,7 +245,7 @@ export class JobLedger {
   }
 
   private dropOldest(job: LedgerJob): void {
-    this.account(job, job.history.splice(0, 1), -1);
+    this.account(job, job.history.splice(Math.max(0, evictableOffsetOf(job.history)), 1), -1);
   }
 
   private account(job: LedgerJob, rows: readonly StoredRow[], sign: 1 | -1): void {

@@ -64,7 +64,8 @@ export interface JobOptions {
    */
   readonly graceMs?: number;
   /**
-   * The number of history rows to keep. Range: 1–1000. Default: 50.
+   * The number of history rows to keep. Range: 1–1000. Default: 50. Missed runs never evict the last run that started,
+   * nor the row that `JobStatus.last` shows, so a history can have three rows even if this limit is lower.
    *
    * A group keeps 16 MiB of history, plus 1 KiB for each schedule. Above that size, the longest histories are shortened
    * first.
