@@ -43,6 +43,11 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   };
 }
 
+/** Whether a schedule appears in lists. A removed one does until its running attempt has ended. */
+export function isListed(state: JobState): boolean {
+  return state.isUnscheduled !== true || runningRowOf(state) !== undefined;
+}
+
 /**
  * Whether the job is paused with the `hold` option, which keeps waiting runs and one-off runs until it is resumed. For
  * a schedule that is not paused itself, the pause of its `handler` (the method that it runs) applies.

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { neverDue } from './calendar/schedule.js';
 import type { StoredRow } from './core/job-record.js';
 import { jobConditions } from './job-conditions.js';
 import { titleOf } from './job-lists.js';
@@ -70,6 +71,19 @@ it.each<[string, boolean, StoredRow[]]>([
   expect(statuses.map((job) => [job.last?.reason ?? job.last?.outcome, job.failing ?? false])).toEqual(
     Array.from({ length: 3 }, () => [last, failing]),
   );
+});
+
+it.each<[StoredJob, string[]]>([
+  [{ open: [running] }, ['removed']],
+  [{ history: [done] }, []],
+])('a removed schedule is listed, counted and found only while it runs: %j', (record, listed) => {
+  const removed = { ...record, isUnscheduled: true, schedule: neverDue } as const;
+  const lists = listsWith({ sync: { isHandler: true }, 'sync/a': removed }, now);
+
+  for (const options of [{}, { search: '/ a' }, { only: 'running' }, { offset: 1 }] as const)
+    expect(listJobs([lists], options).flatMap(({ id, schedule }) => (id === null ? [] : schedule))).toEqual(listed);
+  expect(lists.status({ job: 'sync', id: 'a' })?.schedule).toBe(listed[0]);
+  expect(lists.summaries()[0]?.schedules?.total).toBe(listed.length);
 });
 
 const groups = [

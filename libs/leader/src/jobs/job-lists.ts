@@ -3,7 +3,7 @@ import type { JobState, StoredRow } from './core/job-record.js';
 import { isDeliberateSkip, lastOutcomeOf } from './core/last-outcome.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { FirstItems } from './first-items.js';
-import { type Conditions, conditionsOf } from './job-conditions.js';
+import { type Conditions, conditionsOf, isListed } from './job-conditions.js';
 import type { JobCondition, JobRow, JobStatus, WaitReason } from './job-views.js';
 import { dateOf, showJob, showRow, showStatusRow } from './show-job.js';
 
@@ -63,7 +63,7 @@ export class JobLists {
     );
     let count = 0;
     this.scan(filter, () => (name, recorded, conditions) => {
-      if (filter.only === undefined ? recorded.state.isUnscheduled : !conditions[filter.only]) return;
+      if (filter.only === undefined ? !isListed(recorded.state) : !conditions[filter.only]) return;
       count++;
       first.add({ name, recorded, rank: Number(isFailingFirst && !conditions.failing) });
     });
@@ -74,8 +74,8 @@ export class JobLists {
   /** Returns undefined if there is no such job or schedule. A handler's status lacks the summary of its schedules. */
   status(target: JobTarget): JobStatus | undefined {
     const recorded = this.ledger.jobs.get(recordName(target));
-    const isRemoved = target.id !== undefined && recorded?.state.isUnscheduled === true;
-    return recorded === undefined || isRemoved ? undefined : this.show(target, recorded);
+    const isShown = recorded !== undefined && (target.id === undefined || isListed(recorded.state));
+    return isShown ? this.show(target, recorded) : undefined;
   }
 
   /** Returns a job's history, newest due time first. The history of a handler combines those of all its schedules. */
@@ -169,7 +169,7 @@ class Tally {
 
   add(name: string, { state, history }: RecordedJob, conditions: Conditions): void {
     const { counts } = this;
-    if (!state.isUnscheduled) counts.total++;
+    if (isListed(state)) counts.total++;
     if (state.isOverrunning) counts.overrunning++;
     if (conditions.failing) counts.failing++;
     if (conditions.failedEarlier) counts.failedEarlier++;

@@ -27,9 +27,8 @@ export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, 
   const isOnLeader = (handler ?? state).absentSince === undefined && (id === undefined || handler?.isHandler === true);
   const { failing, paused, wait } = conditionsOf(recorded, handler, now);
   const { data, problem: dataProblem } = showData(state.data);
-  const { schedule, timeZone } = state.isHandler
-    ? { schedule: 'handler', timeZone: null }
-    : showSchedule(state.schedule);
+  const label = state.isHandler ? 'handler' : state.isUnscheduled && 'removed';
+  const { schedule, timeZone } = label ? { schedule: label, timeZone: null } : showSchedule(state.schedule);
   // Fill in one mutable object, because object spreads would make listing all job schedules several times slower.
   const status: Writable<JobStatus> = {
     group,

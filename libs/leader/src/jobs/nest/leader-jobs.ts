@@ -171,8 +171,8 @@ export class LeaderJobs {
   }
 
   /**
-   * Removes a schedule and its waiting runs. A running attempt may finish, but it is not retried. To abort that
-   * attempt, call `cancel` first. Resolves to false if the schedule did not exist.
+   * Removes a schedule and its waiting runs. A running attempt may finish, but it is not retried. Until it ends,
+   * `list` shows the schedule as `removed`, and `cancel` aborts it. Resolves to false if the schedule did not exist.
    *
    * If no leader responds, the result states whether the schedule exists after the requests that were stored earlier,
    * assuming that a leader accepts them. It is true if those requests cannot be read in time.

@@ -167,6 +167,7 @@ function ageOf(time: Date): string {
 
 function buttonsOf(job: JobStatus): Markup {
   const { name, id, group, schedule, paused, pausedBy, current, isOnLeader } = job;
+  if (schedule === 'removed') return markup`${current !== null && cancelButtonOf(job, current)}`;
   const query = queryOf({ name, id, group });
   const button = (action: string, label: string, { place = action, isDisabled = false } = {}): Markup =>
     markup` <button id="${place}${query}" name="${action}" value="${query}" aria-label="${label}: ${titleOf(job)}" ${isDisabled && 'disabled'}>${label}</button>`;
@@ -189,8 +190,8 @@ function cancelButtonOf(job: JobStatus, { dueAt, key }: JobRow): Markup {
   return markup` <button id="cancel${query}" name="cancel" value="${query}" aria-label="Cancel: ${titleOf(job)}" title="The run that was due at ${dueAt.toISOString()}">Cancel</button>`;
 }
 
-function againButtonOf({ name, group, paused, isOnLeader }: JobStatus, row: JobRow): Markup {
-  if (!isOnLeader || row.outcome === 'running' || row.outcome === 'waiting') return none;
+function againButtonOf({ name, group, schedule, paused, isOnLeader }: JobStatus, row: JobRow): Markup {
+  if (!isOnLeader || schedule === 'removed' || row.outcome === 'running' || row.outcome === 'waiting') return none;
   const dueAt = (row.lastDueAt ?? row.dueAt).toISOString();
   const query = queryOf({ name, id: row.id ?? null, group, dueAt });
   return markup`<button id="again${query}${row.key}" name="run" value="${query}" aria-label="Run again: ${dueAt}" ${paused && 'disabled'}>Run again</button>`;
