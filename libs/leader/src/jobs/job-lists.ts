@@ -115,6 +115,8 @@ export class JobLists {
     const needle = search.toLowerCase();
     let handler: ScannedHandler | undefined;
     ledger.jobs.forEach((recorded, name) => {
+      // The jobs page repeats this pass for each handler that it expands, so the other records must cost little.
+      if (only !== undefined && !name.startsWith(only)) return;
       // Consecutive records usually belong to the same handler, so the name is parsed only when the prefix changes.
       if (handler === undefined || !name.startsWith(handler.prefix)) {
         const { job, id } = targetOf(name);

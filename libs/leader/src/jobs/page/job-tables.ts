@@ -27,8 +27,11 @@ export interface TableContext {
   /** The `@LeaderJob` handler whose schedules the table lists. It is undefined in other tables. */
   readonly handler?: JobStatus | undefined;
   schedulesLink?(handler: JobStatus, only?: JobCondition): string;
-  readonly expanded?:
-    { readonly handler: JobStatus; readonly collapseLink: string; readonly content: Markup } | undefined;
+  readonly expanded?: readonly {
+    readonly handler: JobStatus;
+    readonly collapseLink: string;
+    readonly content: Markup;
+  }[];
 }
 
 /** @param job - The job or schedule whose history is shown, or undefined if the schedule has been removed. */
@@ -52,7 +55,7 @@ export function historyView(job: JobStatus | undefined, rows: readonly JobRow[],
 }
 
 export function jobsTable(jobs: readonly JobStatus[], context: TableContext): Markup {
-  const { handler, expanded } = context;
+  const { handler, expanded = [] } = context;
   const cells: Record<string, (job: JobStatus) => Markup> = {
     [handler === undefined ? 'Job' : 'Schedule']: (job) => nameOf(job, context),
     'Last outcome': (job) => lastOutcomeOf(job, context),
@@ -61,18 +64,20 @@ export function jobsTable(jobs: readonly JobStatus[], context: TableContext): Ma
     Next: (job) => nextOf(job, context),
     Actions: buttonsOf,
   };
-  return table(
-    handler === undefined ? 'Jobs' : 'Schedules',
-    jobs,
-    cells,
-    (job) => job === expanded?.handler && markup`<tr id="schedules"><td colspan="5">${expanded.content}</td></tr>`,
+  // Links lead to `#schedules`, which is the first of these rows.
+  const nested = new Map(
+    expanded.map(({ handler: job, content }, offset) => [
+      job,
+      markup`<tr id="schedules${offset > 0 && offset}" class="schedules"><td colspan="5">${content}</td></tr>`,
+    ]),
   );
+  return table(handler === undefined ? 'Jobs' : 'Schedules', jobs, cells, (job) => nested.get(job) ?? false);
 }
 
 function nameOf(job: JobStatus, context: TableContext): Markup {
   const { name, id, data, group, schedule, timeZone, schedules } = job;
   const link = queryOf({ name, id, group });
-  const collapseLink = context.expanded?.handler === job ? context.expanded.collapseLink : undefined;
+  const collapseLink = context.expanded?.find(({ handler }) => handler === job)?.collapseLink;
   const kind =
     schedules === undefined
       ? markup`<code>${schedule}</code> ${timeZone}`

@@ -96,6 +96,16 @@ it.each<[Selection, number, string | undefined]>([
   },
 );
 
+it.each<[Selection, string[]]>([
+  [{ search: 'acme' }, ['mail', 'mail / acme', 'sync', 'sync / acme']],
+  [{ search: 'acme', ...open }, ['mail', 'sync', 'sync / acme']],
+])('a search on the jobs page expands each handler with a match, unless the query names one: %j', (query, titles) => {
+  const handlers = { mail: { isHandler: true }, sync: { isHandler: true }, syncs: { isHandler: true } } as const;
+  const lists = listsWith({ ...handlers, 'sync/acme': {}, 'syncs/other': {}, 'mail/acme': {}, 'mail/other': {} }, now);
+
+  expect(titlesIn(render(lists, query))).toEqual(titles);
+});
+
 it.each<[string, Record<string, StoredJob>, boolean?]>([
   ['because all 2 slots are busy', { 'sync/b': running, 'sync/c': running }],
   ['for a slot, while 1 timed-out call is still running', { 'sync/b': { isOverrunning: true } }],

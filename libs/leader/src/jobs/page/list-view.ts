@@ -30,7 +30,7 @@ interface Source extends Pick<TableContext, 'hasLeader' | 'unconfirmed'> {
   listsOf(group: string): JobLists;
 }
 
-/** Renders one row for each job and `@LeaderJob` handler. At most one handler shows its schedules. */
+/** Renders one row for each job and `@LeaderJob` handler. Expanded handlers also show their schedules. */
 export function listView(source: Source, selection: Selection): Markup {
   const { jobs, hasLeader, unconfirmed } = source;
   if (jobs.length === 0)
@@ -53,11 +53,11 @@ export function listView(source: Source, selection: Selection): Markup {
     link(queryOf({ group, show: id, search }), id === filter.id, markup`${label} <b>${matching(takes).length}</b>`),
   );
 
-  // Unless the query names a `@LeaderJob` handler to expand, a search expands the first one with matching schedules.
+  // Unless the query names a `@LeaderJob` handler to expand, a search expands all that have matching schedules.
   const open =
     selection.open === undefined && search
-      ? onPage.find((job) => found.get(job)?.schedules?.total)
-      : onPage.find((job) => job.schedules && job.name === selection.open && job.group === selection.openGroup);
+      ? onPage.filter((job) => found.get(job)?.schedules?.total)
+      : onPage.filter((job) => job.schedules && job.name === selection.open && job.group === selection.openGroup);
   const here = { group, show, search, page };
   const schedulesLink = (job: JobStatus, only?: JobCondition, part?: string): string =>
     `${queryOf({ ...here, open: job.name, openGroup: job.group, only, part })}#schedules`;
@@ -66,15 +66,15 @@ export function listView(source: Source, selection: Selection): Markup {
     unconfirmed,
     namesGroups: new Set(jobs.map((job) => job.group)).size > 1,
     schedulesLink,
-    expanded: open && {
-      handler: open,
+    expanded: open.map((handler) => ({
+      handler,
       collapseLink: queryOf({ ...here, open: '' }),
       content: schedulesView(
         source,
-        { handler: open, match: found.get(open) ?? open, schedulesLink },
+        { handler, match: found.get(handler) ?? handler, schedulesLink },
         { ...selection, search },
       ),
-    },
+    })),
   });
   return markup`
     <div class="bar">
@@ -137,9 +137,9 @@ function schedulesView(source: Source, { handler, match, schedulesLink }: Expans
       return link(schedulesLink(handler, condition), condition === only, label);
     });
   const pages = Math.ceil(countOf(only) / schedulesPerPage);
-  return markup`<nav aria-label="Filter of schedules">${filterLinks}</nav>
+  return markup`<nav aria-label="Filter of schedules: ${name}">${filterLinks}</nav>
     ${page.length === 0 ? emptyOf('No schedule matches.') : jobsTable(page, { hasLeader, unconfirmed, handler })}
-    ${pager('Pages of schedules', { pageOffset, pages }, (number) => schedulesLink(handler, only, number))}`;
+    ${pager(`Pages of schedules: ${name}`, { pageOffset, pages }, (number) => schedulesLink(handler, only, number))}`;
 }
 
 /**

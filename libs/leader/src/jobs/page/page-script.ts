@@ -66,7 +66,8 @@ function holdFocus() {
   const names = [...(focused.closest('table')?.querySelectorAll('.name') ?? [])].map(({ id }) => id);
   const at = Math.max(0, names.indexOf(nameLinkOf(focused)?.id));
   const ids = [focused.id, ...names.slice(at), ...names.slice(0, at).reverse()];
-  const lists = focused.closest('#schedules') ? ['#schedules', 'main'] : ['main'];
+  const schedules = focused.closest('.schedules');
+  const lists = schedules ? ['#' + schedules.id, 'main'] : ['main'];
   return () => {
     if (focused.isConnected) return;
     const others = lists.map((list) => document.querySelector(list + ' :is(.name, .empty)'));

@@ -45,8 +45,8 @@ th:last-child { width: 13.75rem; }
 a.badge { display: inline-block; margin-bottom: 0.15rem; }
 [aria-expanded]::before { content: '▸ ' / ''; }
 [aria-expanded='true']::before { content: '▾ ' / ''; }
-#schedules { scroll-margin-top: 12rem; }
-#schedules > td { padding: 0.75rem; background: var(--page); }
+.schedules { scroll-margin-top: 12rem; }
+.schedules > td { padding: 0.75rem; background: var(--page); }
 .failures { border-top-style: hidden; }
 .failures td { padding-top: 0; }
 .failures samp { color: inherit; }
@@ -64,8 +64,8 @@ aside p:empty { margin: 0; padding: 0; border: 0; }
   tr { margin-bottom: 0.6rem; padding: 0.4rem 0; border-radius: 0.4rem; }
   td { display: grid; grid-template-columns: 6.25rem 1fr; align-items: baseline; padding: 0.25rem 0.75rem; }
   td::before { content: attr(data-title); color: var(--quiet); font-size: 0.8125rem; }
-  #schedules { padding: 0; border: 0; border-left: 3px solid var(--line); border-radius: 0; }
-  #schedules > td { display: block; padding: 0 0 0 0.5rem; }
+  .schedules { padding: 0; border: 0; border-left: 3px solid var(--line); border-radius: 0; }
+  .schedules > td { display: block; padding: 0 0 0 0.5rem; }
   .failures { margin-top: -1rem; border-radius: 0 0 0.4rem 0.4rem; }
   .failures td { display: block; }
   button { min-height: 2.75rem; }
