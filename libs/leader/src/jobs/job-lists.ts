@@ -97,6 +97,11 @@ export class JobLists {
     return newest.sorted().map(({ row, name }) => showRow(row, targetOf(name).id));
   }
 
+  /** Whether a leader has recorded a manual run with this key. */
+  hasRun(request: JobTarget & { readonly key: string }): boolean {
+    return this.ledger.dueAtOf({ job: recordName(request), key: request.key }) !== undefined;
+  }
+
   /** Returns the jobs that are in the log or declared by other instances, but that the leader's code lacks. */
   unassigned(): readonly string[] {
     const { jobs, coverage } = this.ledger;

@@ -196,7 +196,7 @@ export class LeaderJobs {
 
   /**
    * Runs the job now, or after its current run has ended. The promise resolves when the run has been recorded, not when
-   * it has finished.
+   * it has finished. If no leader responds, the result has `onlyStored: true`, and a leader may still reject the run.
    *
    * Requests with the same `key` result in one run. The group remembers its 10,000 most recent keys.
    *
@@ -219,7 +219,10 @@ export class LeaderJobs {
     const { dueAt, replayed } = await this.request(request, group);
     const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.lists.history(request) ?? []);
     const { outcome = null, reason = null } = rows.find((row) => row.key === key) ?? {};
-    return { key, dueAt: new Date(dueAt), replayed, outcome, reason };
+    const isRecorded = outcome !== null || this.groupsCalled(group).some(({ jobs }) => jobs.lists.hasRun(request));
+    // The receipt has no due time if no leader has responded, and none is expected to accept the request.
+    const due = new Date(dueAt || Date.now());
+    return { key, dueAt: due, replayed, outcome, reason, ...(!isRecorded && { onlyStored: true }) };
   }
 
   /**

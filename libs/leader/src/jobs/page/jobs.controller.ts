@@ -1,8 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { Get, Injectable, type OnModuleInit, Post, Req, Res } from '@nestjs/common';
 import { ModuleRef, ModulesContainer } from '@nestjs/core';
+import type { JobTarget } from '../core/record-name.js';
 import { type JobLists, titleOf } from '../job-lists.js';
-import type { JobCondition, JobRow } from '../job-views.js';
+import type { JobCondition, JobRow, JobStatus } from '../job-views.js';
 import { leaderErrorStatus } from '../../primitives/errors/leader-error-status.js';
 import { InvalidOptionsError, LeaderError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import { continueTrace } from '../../primitives/tracing.js';
@@ -12,7 +13,7 @@ import { toHttp } from '../../nest/http/leader-error-response.js';
 import type { MemberReply } from '../../nest/http/member-call.js';
 import { publicMessage } from '../../nest/http/public-text.js';
 import { badRequest } from '../../nest/http/requests.js';
-import { LeaderJobs, groupWith } from '../nest/leader-jobs.js';
+import { LeaderJobs } from '../nest/leader-jobs.js';
 import { missingOf } from './formats.js';
 import { historyView } from './job-tables.js';
 import { type Selection, listView } from './list-view.js';
@@ -35,6 +36,8 @@ type Query = Selection &
  * schedules can have more.
  */
 const historyRowsMax = 1016;
+/** Marks the response to a request that no leader has applied. */
+const onlyStored = { onlyStored: true } as const;
 
 /**
  * Serves the jobs page and its JSON routes. It writes responses directly, so the application's interceptors cannot
@@ -159,9 +162,12 @@ export class JobsController implements OnModuleInit {
   remove(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group }) => {
-      if (id !== undefined) return { removed: await this.jobs.unschedule(required(name), id, { group }) };
-      await this.jobs.remove(required(name), { group });
-      return { removed: true };
+      const job = required(name);
+      const removed = await (id === undefined
+        ? this.jobs.remove(job, { group }).then(() => true)
+        : this.jobs.unschedule(job, id, { group }));
+      const { schedule = 'removed' } = this.statusOf({ job, id }, group) ?? {};
+      return { removed, ...(schedule !== 'removed' && onlyStored) };
     });
   }
 
@@ -170,8 +176,11 @@ export class JobsController implements OnModuleInit {
     rejectOtherOrigin(request.headers);
     return sendJson(request, reply, async ({ name, id, group, hold: given }) => {
       const hold = booleanOf('hold', given) ?? true;
-      await this.jobs.pause(required(name), { id, group, hold });
-      return { paused: true, ...(hold && { held: true }) };
+      const job = required(name);
+      await this.jobs.pause(job, { id, group, hold });
+      const status = this.statusOf({ job, id }, group);
+      const isApplied = hasOwnPause(status) && hold === (status?.held === true);
+      return { paused: true, ...(hold && { held: true }), ...(!isApplied && onlyStored) };
     });
   }
 
@@ -181,10 +190,15 @@ export class JobsController implements OnModuleInit {
     return sendJson(request, reply, async ({ name, id, group }) => {
       const job = required(name);
       await this.jobs.resume(job, { id, group });
-      const handler =
-        id === undefined ? undefined : groupWith(job, this.groupsCalled(group)).jobs.lists.status({ job });
-      return handler?.paused ? { paused: true, pausedBy: 'handler' } : { paused: false };
+      const handler = id === undefined ? undefined : this.statusOf({ job }, group);
+      const result = handler?.paused ? { paused: true, pausedBy: 'handler' } : { paused: false };
+      return { ...result, ...(hasOwnPause(this.statusOf({ job, id }, group)) && onlyStored) };
     });
+  }
+
+  /** Reads this instance's copy. It shows the effect of a call that has resolved, unless the request is only stored. */
+  private statusOf(target: JobTarget, group: string | undefined): JobStatus | undefined {
+    return this.groupsCalled(group).flatMap(({ jobs }) => jobs.lists.status(target) ?? [])[0];
   }
 
   private get groupsOfApplication(): LeaderGroups {
@@ -231,6 +245,10 @@ function errorView(error: unknown, { id }: Query, unconfirmed: ReadonlySet<strin
 /** Copies a row of a status, so that its JSON includes the failure details, which are not enumerable. */
 function withDetails(row: JobRow | null): object | null {
   return row && { ...row, stack: row.stack, earlierErrors: row.earlierErrors };
+}
+
+function hasOwnPause(status: JobStatus | undefined): boolean {
+  return status?.paused === true && status.pausedBy !== 'handler';
 }
 
 function required(name: string | undefined): string {

@@ -55,6 +55,9 @@ export interface LeaderJobsModuleOptions {
  * - `POST /jobs/resume?name=nightly` returns `{ "paused": false }`, or `{ "paused": true, "pausedBy": "handler" }` for
  *   a schedule whose handler is still paused.
  *
+ * The responses of `run`, `remove`, `pause` and `resume` have `"onlyStored": true` if the request is stored, but the
+ * instance has not seen its effect. A leader may still reject such a request.
+ *
  * Every route also accepts `group`, and all except `list` accept the `id` of a schedule. Times are in ISO 8601 format,
  * and errors are problem details (RFC 9457).
  *

@@ -94,7 +94,8 @@ async function refresh() {
   }
 }
 
-function resultOf(action, title, { replayed, cancelled, pausedBy }) {
+function resultOf(action, title, { onlyStored, replayed, cancelled, pausedBy }) {
+  if (onlyStored) return 'The request to ' + action + ' ' + title + ' is only stored. A leader applies it after the earlier requests, and may reject it' + (action === 'run' ? ', for example if the job is paused by then.' : '.');
   if (replayed) return 'The earlier click already recorded a run for ' + title + '.';
   if (cancelled === false) return 'That run of ' + title + ' has already ended. Nothing was cancelled.';
   if (pausedBy) return title + ' no longer has its own pause, but the pause of its handler still holds it. Resume the handler too.';
@@ -116,7 +117,7 @@ async function press(button) {
   try {
     const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
     const result = await (await request(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
-    keys.delete(id);
+    if (!result.onlyStored) keys.delete(id);
     // Safari does not focus a button on a click.
     if (action === 'cancel' && [byId(id), document.body].includes(document.activeElement)) byId(linkId)?.focus({ preventScroll: true });
     showText('notice', resultOf(action, title, result));
