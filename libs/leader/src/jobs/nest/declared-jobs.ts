@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { type Found, marksOf } from '../../nest/decorators/method-marks.js';
 import { CronCalendar } from '../calendar/cron-calendar.js';
 import { stepProblem } from '../calendar/cron-steps.js';
+import { abbreviationProblem } from '../calendar/zone-abbreviations.js';
 import { cronJobOf } from './cron-job.js';
 import { signatureProblem } from './job-method.js';
 import { type JobOptions, jobOptionProblems, longIntervalWarning } from './job-options.js';
@@ -37,7 +38,7 @@ export class DeclaredJobs {
   }
 
   get warnings(): readonly string[] {
-    return messagesOf(this.intervals, longIntervalWarning);
+    return [...messagesOf(this.intervals, longIntervalWarning), ...messagesOf(this.crons, zoneWarning)];
   }
 
   get problems(): readonly string[] {
@@ -81,6 +82,11 @@ function messagesOf<T>(jobs: readonly Found<T>[], check: (job: T) => readonly st
 function intervalProblem({ intervalMs }: ScheduledInterval): string | undefined {
   if (Number.isFinite(intervalMs) && intervalMs > 0) return undefined;
   return `needs a number of milliseconds above 0, got ${inspect(intervalMs)}`;
+}
+
+function zoneWarning({ options }: ScheduledCron): string | undefined {
+  const problem = abbreviationProblem(options.timeZone);
+  return problem && `may run at unintended times, because ${problem}`;
 }
 
 function cronProblem(cron: ScheduledCron): string | undefined {

@@ -9,8 +9,8 @@ export const leaderCronMetadata = Symbol.for('@quorumkit/leader:leader-cron');
  */
 export interface LeaderCronOptions extends JobOptions {
   /**
-   * An IANA time zone name, such as `Europe/Berlin`. It cannot be combined with `utcOffset`. Default: the time zone of
-   * the process.
+   * An IANA time zone name, such as `Europe/Berlin`. An abbreviation that is not one, such as `BST`, causes a warning.
+   * The option cannot be combined with `utcOffset`. Default: the time zone of the process.
    */
   readonly timeZone?: string;
   /** A fixed offset from UTC in minutes, as an alternative to `timeZone`. */

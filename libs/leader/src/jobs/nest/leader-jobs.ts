@@ -16,7 +16,7 @@ import {
 import { currentStorableTrace } from '../../primitives/tracing.js';
 import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
 import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
-import { type ScheduleOptions, instantOf, parseScheduleOptions } from './schedule-options.js';
+import { type ScheduleOptions, instantOf, newZoneProblem, parseScheduleOptions } from './schedule-options.js';
 
 /** Selects the group of a job. */
 export interface JobGroupOptions {
@@ -294,10 +294,10 @@ export class LeaderJobs {
     const groups = this.groupsFor(request, group);
     const call = new TransactionCall(transaction);
     const haveStarted = groups.every(({ replica }) => replica?.status !== undefined);
-    if (this.delayed > 0 || !haveStarted || !isKnown(request.job, groups)) {
+    if (this.delayed > 0 || !haveStarted || needsLookUp(request, groups)) {
       call.mark();
       this.delayed++;
-      await this.awaitJob(request.job, group).finally(() => this.delayed--);
+      await this.awaitJob(request, group).finally(() => this.delayed--);
     }
     await this.outboxFor(request, groups).sendIn(call, request);
   }
@@ -312,7 +312,7 @@ export class LeaderJobs {
     send: (outbox: OwnRequests) => Promise<Result>,
   ): Promise<Result> {
     const groups = this.groupsFor(request, groupName);
-    await this.awaitJob(request.job, groupName);
+    await this.awaitJob(request, groupName);
     return send(this.outboxFor(request, groups));
   }
 
@@ -323,16 +323,20 @@ export class LeaderJobs {
   }
 
   /** Waits until the groups have started, and know whether the job exists. */
-  private async awaitJob(job: string, groupName: string | undefined): Promise<void> {
+  private async awaitJob(request: JobRequest, groupName: string | undefined): Promise<void> {
     const groups = this.groupsCalled(groupName);
     await started(groups);
+    const { job } = request;
     const key = JSON.stringify([groupName, job]);
-    if (this.lookups.has(key) || !isKnown(job, groups))
+    if (this.lookups.has(key) || needsLookUp(request, groups))
       await this.lookups.getOrInsertComputed(key, () => lookUp(job, groups).finally(() => this.lookups.delete(key)));
   }
 
-  private outboxFor({ kind, job }: JobRequest, groups: readonly HostedGroup[]): OwnRequests {
+  private outboxFor(request: JobRequest, groups: readonly HostedGroup[]): OwnRequests {
+    const { kind, job } = request;
     const group = groupWith(job, groups, { needsHandler: kind === 'schedule' });
+    const zoneProblem = newZoneProblem(request, [group]);
+    if (zoneProblem !== undefined) throw new InvalidJobRequestError(zoneProblem);
     if (kind === 'schedule' && group.config.isSingleProcess) this.warnOfVolatileSchedule(job);
     // `RequestOutbox` batches the requests, and stores them in the `RequestLog` or sends them to the leader.
     return group.jobs.outbox;
@@ -361,6 +365,11 @@ function started(groups: readonly HostedGroup[]): Promise<unknown> {
 async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
   await started(groups);
   await Promise.allSettled(groups.map(({ jobs }) => jobs.catchUp()));
+}
+
+/** Whether this process's copy of the jobs would reject the request, perhaps only because it is out of date. */
+function needsLookUp(request: JobRequest, groups: readonly HostedGroup[]): boolean {
+  return !isKnown(request.job, groups) || newZoneProblem(request, groups) !== undefined;
 }
 
 function isKnown(job: string, groups: readonly HostedGroup[]): boolean {

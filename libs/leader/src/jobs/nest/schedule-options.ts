@@ -1,6 +1,9 @@
 import { inspect, types } from 'node:util';
 import { stepProblem } from '../calendar/cron-steps.js';
 import type { Schedule } from '../calendar/schedule.js';
+import { abbreviationProblem } from '../calendar/zone-abbreviations.js';
+import type { JobRequest } from '../core/job-request.js';
+import type { JobLists } from '../job-lists.js';
 import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
 import { zoneCalled } from './cron-schedule.js';
 import type { JobTransaction } from '../requests/transaction-call.js';
@@ -25,7 +28,10 @@ interface Repeating {
    * date that exists. A step must not exceed the range of its field.
    */
   readonly cron: string;
-  /** An IANA time zone name. Default: the time zone of the calling process. */
+  /**
+   * An IANA time zone name. An abbreviation that is not one, such as `BST`, is rejected unless the schedule already has
+   * it. Default: the time zone of the calling process.
+   */
   readonly timeZone?: string | undefined;
   readonly at?: undefined;
 }
@@ -80,6 +86,16 @@ export function parseScheduleOptions(options: ScheduleOptions): {
       ? { kind: 'once', at: instantOf('at', at) }
       : { kind: 'cron', expression: cron, zone: zoneCalled(timeZone ?? 'local') };
   return { id, schedule, data: jsonOf(data) };
+}
+
+/** Returns why a request is rejected if it gives a schedule an abbreviated time zone that the schedule lacks so far. */
+export function newZoneProblem(
+  request: JobRequest,
+  groups: readonly { readonly jobs: { readonly lists: JobLists } }[],
+): string | undefined {
+  const zone = request.kind === 'schedule' && request.schedule.kind === 'cron' && request.schedule.zone;
+  const problem = abbreviationProblem(zone);
+  return problem && groups.some(({ jobs }) => jobs.lists.status(request)?.timeZone === zone) ? undefined : problem;
 }
 
 /**
