@@ -62,6 +62,7 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     'manual.integration.spec.ts',
     'quick-start.integration.spec.ts',
     'jobs/nest/startup-schedules.integration.spec.ts',
+    'testing/rollback.integration.spec.ts',
     'nest/fencing/readme-fences.integration.spec.ts',
     '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
     '../../../apps/leader-e2e/src/fenced-update.e2e-spec.ts',
