@@ -163,6 +163,22 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
     expect(sent).toEqual(['kept today', 'last today']);
   });
 
+  it('report a run as only stored until a leader has recorded it', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await jobs.schedule('mail', { id: 'a', at: nextWeek, data: 'today' });
+    await until(async () => (await jobs.list()).length === 2);
+    await worker.stop();
+
+    const stored = await jobs.run('mail', { id: 'a' });
+    await startWorker();
+    await until(async () => (await jobs.history('mail'))[0]?.outcome === 'done');
+    const repeated = await jobs.run('mail', { id: 'a', key: stored.key });
+
+    expect(stored).toMatchObject({ onlyStored: true, outcome: null });
+    expect([repeated.onlyStored, repeated.outcome]).toEqual([undefined, 'done']);
+  });
+
   it('are not applied again by the next leader', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
