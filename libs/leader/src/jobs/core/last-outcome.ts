@@ -6,9 +6,11 @@ import type { StoredRow } from './job-record.js';
  * succeeded and a due time was missed unintentionally since. A deliberate skip counts only if there is nothing else.
  */
 export function lastOutcomeOf(history: readonly StoredRow[]): StoredRow | undefined {
+  const newest = history.at(-1);
+  if (newest?.outcome !== 'missed') return newest;
   const started = history.findLast(hasStarted);
   if (needsAttention(started)) return started;
-  return history.findLast((row) => !isDeliberateSkip(row)) ?? history.at(-1);
+  return history.findLast((row) => !isDeliberateSkip(row)) ?? newest;
 }
 
 /**

@@ -140,9 +140,9 @@ export class LeaderJobs {
    * retries for which a one-off run is waiting. A recurring run keeps its retries until the next due time. A manual run
    * that has not started stays queued, and gets the new data unless that data belongs to a new `at`.
    *
-   * A one-off run never starts twice, as long as its history is kept. Once it has started, a call with the same `id` and `at` resolves if its `data` is
-   * equal, in any order of keys, and otherwise rejects. After a schedule has been moved or removed, this comparison
-   * covers its latest eight runs. A `missed` run becomes due again, with the new data.
+   * A one-off run never starts twice, as long as its history is kept. Once it has started, a call with the same `id`
+   * and `at` resolves if its `data` is equal, in any order of keys, and otherwise rejects. After a schedule has been
+   * moved or removed, this comparison covers its latest eight runs. A `missed` run becomes due again, with the new data.
    *
    * A handler can schedule its own next step under the same `id`. If the attempt then fails, it keeps its retries. A
    * next step with `at` starts only after those retries have ended, so each retry can safely schedule it again.
