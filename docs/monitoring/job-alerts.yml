@@ -26,6 +26,12 @@ groups:
         annotations:
           summary: A run of {{ $labels.name }} has been due for {{ $value | humanizeDuration }}. The jobs page shows why it waits.
 
+      - alert: SchedulesNearLimit
+        expr: max by (cluster, namespace, job, group) (leader_job_schedules_used_ratio) >= 0.8
+        keep_firing_for: 5m
+        annotations:
+          summary: The schedules of group {{ $labels.group }} use {{ $value | humanizePercentage }} of the limit at which new ones are refused.
+
       - alert: JobRequestRejected
         # The second part finds a series whose first value is not 0.
         expr: >-

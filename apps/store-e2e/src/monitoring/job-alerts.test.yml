@@ -88,6 +88,18 @@ tests:
           - exp_labels: { job: api, group: main }
             exp_annotations: { summary: 'Stored requests that wait because no instance leads group main: 3.' }
 
+  - name: schedules fire at 80 % of their limit
+    interval: 1m
+    input_series:
+      - { series: 'leader_job_schedules_used_ratio{node="a",group="main"}', values: 0.79x4 0.8x4 }
+    alert_rule_test:
+      - { alertname: SchedulesNearLimit, eval_time: 4m }
+      - alertname: SchedulesNearLimit
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { group: main }
+            exp_annotations: { summary: The schedules of group main use 80% of the limit at which new ones are refused. }
+
   - name: failing schedules fire one alert with their count, which ends with the last of them
     interval: 1m
     input_series:

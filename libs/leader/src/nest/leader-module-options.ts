@@ -68,7 +68,8 @@ export interface ProcessOptions {
    *
    * The gauge `leader_job_requests_waiting` has no label `name`. It counts the stored requests of a group that no
    * leader has applied. On PostgreSQL and etcd, each scrape queries the server for it, and it is absent while the
-   * server does not respond.
+   * server does not respond. `leader_job_schedules_used_ratio` has no such label either, and shows the share of
+   * `jobs.schedulesMax` that is used.
    *
    * The former leader increments `leader_step_downs_total`. A crash is therefore not counted, and a process that shuts
    * down often exits before the next scrape. The label `reason` shows why leadership moved:

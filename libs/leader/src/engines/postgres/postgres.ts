@@ -24,7 +24,8 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    *
    * The tables are `quorumkit_log`, `quorumkit_snapshots` and `quorumkit_barriers`. If the role may not create or use
    * them, the error contains the statements that an administrator has to run. A group with a `@LeaderJob` handler adds
-   * `quorumkit_inbox`, with the privileges of `quorumkit_log`. Only the option `transaction` needs that table.
+   * `quorumkit_inbox`, with the privileges of `quorumkit_log`. The option `transaction` needs that table, and
+   * `schedule` is several times slower without it.
    *
    * On new tables, the engine revokes the access that default privileges grant, for example to Supabase's `anon` role.
    * A named role that may only read, such as a backup role, keeps its access and may use a schema that the engine

@@ -64,8 +64,12 @@ export interface RunOptions extends JobTargetOptions {
  * if the group has had no leader for 1.5 s, if the leader has applied no request for 3 s, or at `limits.deadlineMs`. A
  * [slow database](docs/leader/server.md#a-slow-database) delays the call.
  *
+ * On PostgreSQL, `schedule` usually resolves as soon as it is stored. It waits for the leader's result only if the run
+ * may have started, or a limit is near. A read then waits up to 0.5 s for the leader to apply such calls.
+ *
  * Until a leader applies a stored request, `list` and `history` do not show it. If the leader then rejects it, the
- * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait.
+ * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait,
+ * and on PostgreSQL 2,000 more for each further process, plus those of transactions.
  *
  * These rules apply when a leader reads a stored request late:
  *
@@ -149,8 +153,16 @@ export class LeaderJobs {
    *
    * An instance that does not declare the handler can schedule it once an instance that declares it has led.
    *
+   * On PostgreSQL, a rejection may come after the call has resolved. That happens if two instances use one `id` and `at`
+   * within 10 ms of that time, if clocks differ by more than 2 s, if the handler is removed concurrently, or if the run
+   * starts before `transaction` commits. The leader logs it, and records other data for a run that has started in the
+   * history, with the reason `data came too late`.
+   *
    * With `transaction`, the call resolves when it has inserted a row. If that statement fails, the transaction is
-   * aborted. An error of the statement is rethrown as it is, unless it shows that the connection is the wrong one.
+   * aborted. An error of the statement is rethrown as it is, unless it shows that the connection is the wrong one. A
+   * call that must wait first, for example during startup, declares a cursor, and inserts only while that cursor exists.
+   * One case is other data for a run that is due, which may have started: the call then reads the group's log, and
+   * rejects with `NoLeaderError` if that takes more than a second.
    *
    * @throws `InvalidJobRequestError` if the options are invalid, or this one-off run has started with other data.
    * @throws `InvalidOptionsError` if `transaction` is in another database, or a role lacks a privilege for it.

@@ -316,7 +316,8 @@ export class HostedGroup {
    * another engine.
    *
    * The export lacks writes that were acknowledged but have not been applied on this member yet. Call this method on
-   * the serving leader while the group receives no writes.
+   * the serving leader while the group receives no writes. On PostgreSQL, first await `LeaderJobs.list`, which has the
+   * leader apply the latest schedules.
    *
    * @throws `GroupStoppedError` if the group is not running.
    */
