@@ -20,7 +20,7 @@ export async function openLeaderJobs(url: string, work: () => void): Promise<Que
   }
 
   @Module({
-    imports: [LeaderModule.forRoot({ engine: postgres(url), jobs: { schedulesMax: 100_000 } })],
+    imports: [LeaderModule.forRoot({ engine: postgres(url) })],
     providers: [Worker],
   })
   class AppModule {}
@@ -32,6 +32,8 @@ export async function openLeaderJobs(url: string, work: () => void): Promise<Que
   while ((await jobs.list({ schedules: false })).length === 0) await sleep(10);
   return {
     add: (id, at) => jobs.schedule('work', { id, at, data: { id } }),
+    // A list waits until the leader has applied the calls.
+    settle: () => jobs.list({ name: 'none' }),
     release: () => jobs.resume('work'),
     hold: () => jobs.pause('work'),
   };

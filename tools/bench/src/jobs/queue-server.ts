@@ -21,6 +21,7 @@ const steps = {
   /** Adds runs that are due tomorrow, one call at a time. */
   async schedule(count: number): Promise<void> {
     for (let added = 0; added < count; added++) await queue.add(randomUUID(), new Date(Date.now() + dayMs));
+    await queue.settle?.();
   },
 
   /** Adds runs that are due, without starting them. */

@@ -2,6 +2,8 @@
 export interface Queue {
   /** Resolves when the run is stored. */
   add(id: string, at: Date): Promise<unknown>;
+  /** Resolves when the work that the queue has deferred for the added runs is done. */
+  settle?(): Promise<unknown>;
   /** Lets due runs start. */
   release(): Promise<unknown>;
   /** Stops further runs from starting. */
