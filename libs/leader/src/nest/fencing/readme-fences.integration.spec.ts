@@ -10,6 +10,7 @@ import {
   type INestApplication,
   Injectable,
   Module,
+  type NestInterceptor,
   Param,
   Post,
   Put,
@@ -84,7 +85,7 @@ const shelves = new Map<string, { toys: number; term: number }>();
 
 // example: fence-required
 @Controller('shelves')
-@UseGuards(CallGuard) // authenticates the caller before the fencing token is checked
+@UseGuards(CallGuard) // authenticates the caller
 class ShelvesController {
   @Put(':shelf')
   @RequireFence('orders') // responds with 412 to a former leader
@@ -266,19 +267,31 @@ describe('@RequireFence and authentication', () => {
     }
   }
 
+  @Controller('fenced-controller')
+  @RequireFence('orders')
+  class FencedController {
+    @Get()
+    @UseGuards(CallGuard)
+    get(): string {
+      return 'done';
+    }
+  }
+
   const setUp = async (options: {
     readonly isGlobal: boolean;
+    readonly interceptor?: NestInterceptor;
   }): Promise<{
     get(path: string, fence: string, headers: Record<string, string>): Promise<number>;
     close(): Promise<void>;
   }> => {
     @Module({
       imports: [FencesModule.forRoot({ dataDir: 'memory' })],
-      controllers: [OnTheHandler, OnTheController, OnTheApplication],
+      controllers: [OnTheHandler, OnTheController, OnTheApplication, FencedController],
     })
     class AppModule {}
     const app = await NestFactory.create(AppModule, new FastifyAdapter(), { logger: false });
     if (options.isGlobal) app.useGlobalGuards(new CallGuard());
+    if (options.interceptor) app.useGlobalInterceptors(options.interceptor);
     await app.init();
     return {
       get: async (url, fence, headers) => {
@@ -293,24 +306,38 @@ describe('@RequireFence and authentication', () => {
 
   it.each([
     ['below @RequireFence on the handler', '/below', false],
+    ['above @RequireFence on the handler', '/above', false],
+    ['on the handler of a controller with @RequireFence', '/fenced-controller', false],
     ['on the controller', '/controller', false],
     ['on the application', '/application', true],
-  ])(
-    'stores no term from an unauthenticated caller if the authentication guard runs first, because it is declared %s',
-    async (_, path, isGlobal) => {
-      const app = await setUp({ isGlobal });
+  ])("stores only an authenticated caller's term if the authentication guard is %s", async (_, path, isGlobal) => {
+    const app = await setUp({ isGlobal });
 
-      expect(await app.get(path, 'orders;900000', {})).toBe(401);
-      expect(await app.get(path, 'orders;1', proof)).toBe(200);
-      await app.close();
-    },
-  );
+    expect(await app.get(path, 'orders;900000', {})).toBe(401);
+    expect(await app.get(path, 'orders;2', proof)).toBe(200);
+    expect(await app.get(path, 'orders;1', proof)).toBe(412);
+    await app.close();
+  });
 
-  it("stores an unauthenticated caller's term if the authentication guard is written above @RequireFence (the wrong order)", async () => {
-    const app = await setUp({ isGlobal: false });
+  it('rejects an old term before any interceptor, and a term that becomes old after the guards', async () => {
+    const [entered, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    let intercepted = 0;
+    const interceptor: NestInterceptor = {
+      intercept: async (_context, next) => {
+        entered.resolve();
+        if (++intercepted === 1) await resume.promise;
+        return next.handle();
+      },
+    };
+    const app = await setUp({ isGlobal: false, interceptor });
 
-    expect(await app.get('/above', 'orders;900000', {})).toBe(401);
-    expect(await app.get('/above', 'orders;1', proof)).toBe(412);
+    const delayed = app.get('/above', 'orders;1', proof);
+    await entered.promise;
+    const newer = await app.get('/above', 'orders;2', proof);
+    resume.resolve();
+
+    expect([newer, await delayed, await app.get('/above', 'orders;1', proof)]).toEqual([200, 412, 412]);
+    expect(intercepted).toBe(2);
     await app.close();
   });
 });

@@ -1,13 +1,18 @@
 import {
+  type CallHandler,
   type CanActivate,
   type ExecutionContext,
   Injectable,
+  type NestInterceptor,
   type OnModuleInit,
   SetMetadata,
   UseGuards,
+  UseInterceptors,
   applyDecorators,
 } from '@nestjs/common';
 import { ModuleRef, ModulesContainer, Reflector } from '@nestjs/core';
+import type { Observable } from 'rxjs';
+import type { Fence } from '../../group/election/election.js';
 import { ImplausibleFenceError, InvalidOptionsError, StaleFenceError } from '../../primitives/errors/leader-errors.js';
 import { StorageFailedError } from '../../log-store/errors.js';
 import { fenceHeader, parseFence } from './fence-header.js';
@@ -18,9 +23,12 @@ import { leaderErrorStatus } from '../../primitives/errors/leader-error-status.j
 
 const requireFenceMetadata = Symbol.for('@quorumkit/leader:require-fence');
 
-/** The guard that `@RequireFence` applies. */
+/**
+ * The guard and the interceptor that `@RequireFence` applies. Only the interceptor stores a term, because a guard cannot
+ * know whether a later guard rejects the request.
+ */
 @Injectable()
-export class FenceGuard implements CanActivate, OnModuleInit {
+export class FenceGuard implements CanActivate, NestInterceptor, OnModuleInit {
   private store!: FenceStore;
 
   constructor(
@@ -33,7 +41,23 @@ export class FenceGuard implements CanActivate, OnModuleInit {
     this.store = this.findStore();
   }
 
-  async canActivate(context: ExecutionContext): Promise<boolean> {
+  canActivate(context: ExecutionContext): boolean {
+    const { group, term } = this.fenceOf(context);
+    const highest = this.store.highest(group);
+    if (term < highest) throw rejectionOf(new StaleFenceError(group, term, highest));
+    return true;
+  }
+
+  async intercept(context: ExecutionContext, next: CallHandler): Promise<Observable<unknown>> {
+    try {
+      await this.store.admit(this.fenceOf(context));
+    } catch (error) {
+      throw rejectionOf(error);
+    }
+    return next.handle();
+  }
+
+  private fenceOf(context: ExecutionContext): Fence {
     const { group } = this.reflector.getAllAndOverride<{ readonly group: string }>(requireFenceMetadata, [
       context.getHandler(),
       context.getClass(),
@@ -42,19 +66,8 @@ export class FenceGuard implements CanActivate, OnModuleInit {
       fenceHeader
     ];
     const fence = typeof value === 'string' ? parseFence(value) : undefined;
-    if (fence === undefined || fence.group !== group) {
-      throw problemException(400, `The header X-Fence: ${group};<term> is required; nothing was done.`);
-    }
-    try {
-      await this.store.admit(fence);
-    } catch (error) {
-      if (error instanceof StorageFailedError)
-        throw problemException(503, 'The fence could not be stored; nothing was done.', { code: error.code }, error);
-      if (!(error instanceof ImplausibleFenceError || error instanceof StaleFenceError)) throw error;
-      const { message, code, seenTerm } = error;
-      throw problemException(leaderErrorStatus(error), message, { code, seenTerm }, error);
-    }
-    return true;
+    if (fence?.group === group) return fence;
+    throw problemException(400, `The header X-Fence: ${group};<term> is required; nothing was done.`);
   }
 
   /** Searches the whole application, so that the modules that use the guard need no imports. */
@@ -70,6 +83,14 @@ export class FenceGuard implements CanActivate, OnModuleInit {
   }
 }
 
+function rejectionOf(error: unknown): unknown {
+  if (error instanceof StorageFailedError)
+    return problemException(503, 'The fence could not be stored; nothing was done.', { code: error.code }, error);
+  if (!(error instanceof ImplausibleFenceError || error instanceof StaleFenceError)) return error;
+  const { message, code, seenTerm } = error;
+  return problemException(leaderErrorStatus(error), message, { code, seenTerm }, error);
+}
+
 /**
  * Protects a controller or handler against calls from a former leader, by checking the fencing token in the `X-Fence`
  * header.
@@ -78,11 +99,8 @@ export class FenceGuard implements CanActivate, OnModuleInit {
  * - A request whose term is lower than the highest term seen is rejected with 412.
  * - A request whose term is implausibly far above the highest term seen is rejected with 400.
  *
- * **Authentication must run before this guard.** The guard trusts the term of every request that reaches it and
- * remembers it permanently. One unauthenticated request could therefore lock out every real leader until `fences.json`
- * is fixed manually. NestJS runs global guards first, then the controller's guards, and then the handler's. Guard
- * decorators on the same target run *from the bottom up*. Authenticate in an `APP_GUARD` or on the controller. If both
- * decorators are on one handler, put the authentication decorator below this one.
+ * **Authenticate the callers with a guard.** The term of each request that all guards admit is remembered permanently,
+ * so on an open route, one request could lock out every real leader.
  *
  * A new term is stored durably before its request is served, so it survives a restart. It is stored in the directory of
  * `FencesModule`, in the data directory of the first group of `LeaderModule`, or on the server that stores that group's
@@ -92,5 +110,5 @@ export class FenceGuard implements CanActivate, OnModuleInit {
  * @param group - The name of the calling leader's group.
  */
 export function RequireFence(group: string): ClassDecorator & MethodDecorator {
-  return applyDecorators(SetMetadata(requireFenceMetadata, { group }), UseGuards(FenceGuard));
+  return applyDecorators(SetMetadata(requireFenceMetadata, { group }), UseGuards(FenceGuard), UseInterceptors(FenceGuard));
 }
