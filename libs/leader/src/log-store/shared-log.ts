@@ -187,6 +187,9 @@ export class SharedLogRefusedError extends Error {
   }
 }
 
+/** The server's certificate was rejected. Unlike other refusals, this also fails the start of a group that only runs jobs. */
+export class UntrustedServerError extends SharedLogRefusedError {}
+
 /** An engine that stores a group's log on an existing server. `postgres()` and `etcd()` create one. */
 export interface SharedLogEngine {
   readonly kind: 'sharedLog';

@@ -75,7 +75,11 @@ describe('TLS for a PostgreSQL address', () => {
     ['sslmode=disable', [false]],
     ['sslmode=allow', [false, unverified]],
     ['sslmode=prefer', [unverified, false]],
-    ['sslmode=require', [unverified]],
+    ['sslmode=require', [verified]],
+    ['sslmode=require&uselibpqcompat=false', [verified]],
+    ['sslmode=require&uselibpqcompat=true', [unverified]],
+    ['sslmode=require&uselibpqcompat=true&sslrootcert=ROOT', [anyName]],
+    ['sslmode=verify-full&uselibpqcompat=true', [verified]],
     ['sslmode=require&sslrootcert=ROOT', [anyName]],
     ['sslmode=verify-ca&sslrootcert=ROOT', [anyName]],
     ['sslmode=verify-full&sslrootcert=ROOT', [verified]],
@@ -91,14 +95,28 @@ describe('TLS for a PostgreSQL address', () => {
     ['ssl=disable', [false]],
     ['sslmode=false', [false]],
     ['sslmode=true', [verified]],
-    ['sslmode=Require', [unverified]],
+    ['sslmode=Require', [verified]],
     ['sslmode=no-verify', [unverified]],
-  ])('is configured as in psql for the query string "?%s"', (query, candidates) => {
+  ])('is configured for the query string "?%s"', (query, candidates) => {
     const { tls } = parsePostgresAddress(`postgres://db/shop?${query.replace('ROOT', process.execPath)}`);
 
     const found = tlsCandidates({ ...tls, rootCertificate: undefined }, 'db');
 
     expect(found).toEqual(candidates);
+  });
+
+  it.each([
+    ['sslmode=require', { PGSSLMODE: 'no-verify' }, unverified],
+    ['sslmode=require', { PGSSLMODE: 'disable' }, verified],
+    ['sslmode=require', { PGSSLROOTCERT: 'ca' }, anyName],
+    ['sslmode=require&sslrootcert=ca', { PGSSLMODE: 'no-verify' }, anyName],
+    ['sslmode=verify-full', { PGSSLMODE: 'no-verify' }, verified],
+    ['', { PGSSLMODE: 'require' }, verified],
+    ['ssl=true', { PGSSLMODE: 'require' }, verified],
+  ])('is configured for "?%s" and the variables %j', (query, environment, candidate) => {
+    const { tls } = parsePostgresAddress(`postgres://db/shop?${query}`, environment);
+
+    expect(tlsCandidates({ ...tls, rootCertificate: undefined }, 'db')).toEqual([candidate]);
   });
 
   it('is not used on a Unix socket', () => {

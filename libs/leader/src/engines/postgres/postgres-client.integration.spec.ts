@@ -1,13 +1,17 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { chmodSync, chownSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TlsOptions } from 'node:tls';
+import { NestFactory } from '@nestjs/core';
 import { Client } from 'pg';
 import { hasPostgres, startPostgres, TestAuthority, type TestServer } from '@toystore/harness';
 import type { PostgresConnectionOptions } from './connection-options.js';
 import { postgres } from './index.js';
+import { afterTest } from '../../../test/after-test.js';
+import { Reminders } from '../../../test/http/server-application.js';
+import { LeaderModule } from '../../nest/leader.module.js';
 import { openingResult } from '../../../test/postgres/opening-result.js';
 
 (hasPostgres ? describe : describe.skip)(
@@ -46,7 +50,8 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
     it.each([
       '',
       'sslmode=allow',
-      'sslmode=require',
+      'sslmode=require&sslrootcert=ROOT',
+      'sslmode=require&uselibpqcompat=true',
       'sslmode=verify-full&sslrootcert=ROOT',
       'channel_binding=require',
     ])('connects if the URL\'s parameters permit TLS, and interprets them as psql does ("?%s")', async (query) => {
@@ -62,6 +67,50 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
         expect(await opened(query)).toMatch(reason);
       },
     );
+
+    describe('with sslmode=require and a certificate of an unknown authority', () => {
+      const url = (): string => `${server.url}?sslmode=require`;
+      const advice = /certificate.*sslrootcert.*PGSSLMODE=no-verify/;
+
+      it.each([
+        ['only runs jobs', [Reminders]],
+        ['has no jobs', []],
+      ])('fails the start of a group that %s, and names the remedies', async (_, providers) => {
+        const fatal = Promise.withResolvers<never>();
+        const groups = [{ name: 'main', engine: postgres(url()) }];
+        const leader = LeaderModule.forRoot({ groups, metrics: false, onFatal: fatal.reject });
+        const root = { module: class {}, imports: [leader], providers };
+
+        // A group that only runs jobs continues a slow start in the background.
+        const start = NestFactory.createApplicationContext(root, { logger: false, abortOnError: false }).then((app) => {
+          afterTest(() => app.close());
+          return fatal.promise;
+        });
+
+        await expect(start).rejects.toThrow(advice);
+      });
+
+      it('connects with the same URL after either remedy, or with an ssl object', async () => {
+        const results = [
+          await openingResult(postgres({ connectionString: url(), ssl: { rejectUnauthorized: false } }).open('a')),
+        ];
+        for (const variables of [{ PGSSLMODE: 'no-verify' }, { PGSSLROOTCERT: authority.caFile }]) {
+          const environment = jest.replaceProperty(process, 'env', { ...process.env, ...variables });
+          const engine = postgres(url());
+          environment.restore();
+          results.push(await openingResult(engine.open('a')));
+        }
+
+        expect(results).toEqual(['opened', 'opened', 'opened']);
+      });
+
+      it('treats the server as unreachable if the URL or an ssl object asks for the verification', async () => {
+        const engines = [postgres(`${server.url}?sslmode=verify-full`), postgres({ connectionString: url(), ssl: {} })];
+
+        for (const engine of engines)
+          expect(await openingResult(engine.open('a'))).toMatch(/^No PostgreSQL primary responds.*certificate/);
+      });
+    });
 
     it('explains how to percent-encode a password that the server rejected, without revealing the password', async () => {
       const message = await opened('', 'wrong');

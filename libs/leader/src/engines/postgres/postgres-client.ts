@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import type { Client } from 'pg';
 import { isDatabaseError, newClient } from './installed-pg.js';
 import { passwordEncoding, type PostgresAddress, type PostgresHost } from './postgres-address.js';
@@ -27,6 +27,9 @@ class PasswordFunctionError extends Error {
     super(`the password function failed: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
   }
 }
+
+/** The connection failed, and the server's certificate is not trusted. */
+export class CertificateError extends Error {}
 
 interface LoginProgress {
   /** The clients that have been created, one for each TLS setting that was tried. */
@@ -82,7 +85,8 @@ export class ConnectionAttempt {
     const reasons = failures
       .filter((error) => error === failures.at(-1) || isDatabaseError(error))
       .map((error) => reasonOf(error, options.address));
-    throw new Error([...new Set(reasons)].join(', then '));
+    const socket = this.progress.clients.at(-1)?.connection.stream as Partial<TLSSocket> | undefined;
+    throw new (socket?.authorizationError ? CertificateError : Error)([...new Set(reasons)].join(', then '));
   }
 }
 

@@ -1,8 +1,9 @@
-import { SharedLogRefusedError } from '../../log-store/shared-log.js';
+import { SharedLogRefusedError, UntrustedServerError } from '../../log-store/shared-log.js';
 import { CallTimeouts } from './call-timeouts.js';
 import { HostConnector } from './host-connector.js';
 import { isDatabaseError } from './installed-pg.js';
-import type { ClientOptions } from './postgres-client.js';
+import { CertificateError, type ClientOptions } from './postgres-client.js';
+import { certificateAdvice } from './postgres-tls.js';
 import { connectToPrimary, type PrimarySession } from './primary-session.js';
 import { SharedTrips } from './shared-trips.js';
 
@@ -128,6 +129,7 @@ export class PostgresConnection {
     const { primary, address } = this.options;
     const { place: first } = primary;
     const failures: string[] = [];
+    let advice: string | undefined;
     for (let tried = 0; tried < address.hosts.length && !this.closed; tried++) {
       const place = (first + tried) % address.hosts.length;
       const connector = this.connectors[place] as HostConnector;
@@ -144,10 +146,12 @@ export class PostgresConnection {
         opened?.session.close();
         if (this.closed) connector.close();
         if (error instanceof SharedLogRefusedError) throw error;
+        if (error instanceof CertificateError) advice = certificateAdvice(address.tls);
         failures.push(`${connector.host.name}: ${error instanceof Error ? error.message : String(error)}`);
       }
     }
     if (this.closed) throw new Error('The log was closed.');
+    if (advice !== undefined) throw new UntrustedServerError(`PostgreSQL at ${address.name}`, [...failures, advice]);
     throw new NoPrimaryError(`No PostgreSQL primary responds at ${address.name} (${failures.join('; ')}).`);
   }
 }

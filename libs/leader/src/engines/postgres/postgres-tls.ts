@@ -6,6 +6,7 @@ type SslMode = (typeof modes)[number];
 
 /** The TLS settings of an address, with the names and meanings that they have in libpq. */
 export interface PostgresTls {
+  /** As in `pg`, `require` verifies the certificate and the host. libpq's `require` is `no-verify`. */
   readonly mode: SslMode;
   /** The file with the trusted certificate authorities. If undefined, those of Node.js are trusted. */
   readonly rootCertificate: string | undefined;
@@ -42,8 +43,11 @@ export function parsePostgresTls(
   const agrees = /^(true|1|on|yes|require)$/i.test(ssl ?? '') && /^(require|no-verify|verify-)/.test(fallbackMode);
   const isOverruled = ssl ? !agrees : impliesTls(parameters) && ['disable', 'allow'].includes(fallbackMode);
   const channelBinding = channel_binding || environment['PGCHANNELBINDING'] || defaults['channel_binding'];
+  const mode = modeOf(sslmode || (!isOverruled && fallback) || modeOfSwitch(ssl, root), root);
+  // The variable is the way to opt out for a URL that a hosting platform provides.
+  const optsOut = parameters['uselibpqcompat'] === 'true' || environment['PGSSLMODE'] === 'no-verify';
   return {
-    mode: modeOf(sslmode || (!isOverruled && fallback) || modeOfSwitch(ssl, root), root),
+    mode: mode === 'require' && optsOut ? 'no-verify' : mode,
     rootCertificate: root === 'system' ? undefined : root,
     certificate: valueOf('sslcert'),
     key: valueOf('sslkey'),
@@ -68,6 +72,16 @@ export function tlsCandidates(tls: PostgresTls, host: string): readonly (Connect
   return tls.mode === 'allow' ? [false, encrypted] : [encrypted];
 }
 
+/** Returns the remedies for a rejected certificate, unless the address has asked for the verification explicitly. */
+export function certificateAdvice({ mode, given }: PostgresTls): string | undefined {
+  if (mode !== 'require' || given !== undefined) return undefined;
+  return (
+    "sslmode=require verifies the certificate and the host name. Name the file of the server's certificate authority " +
+    'with sslrootcert in the URL, or with the environment variable PGSSLROOTCERT. To encrypt without verifying the ' +
+    'server, set the environment variable PGSSLMODE=no-verify'
+  );
+}
+
 function optionsOf({ mode, rootCertificate, certificate, key, passphrase }: PostgresTls): ConnectionOptions {
   return {
     ...(rootCertificate && { ca: readFileSync(rootCertificate, 'utf8') }),
@@ -75,7 +89,7 @@ function optionsOf({ mode, rootCertificate, certificate, key, passphrase }: Post
     ...(key && { key: readFileSync(key, 'utf8') }),
     ...(passphrase && { passphrase }),
     ...(mode === 'verify-ca' && { checkServerIdentity: () => undefined }),
-    rejectUnauthorized: mode === 'verify-ca' || mode === 'verify-full',
+    rejectUnauthorized: mode === 'require' || mode === 'verify-ca' || mode === 'verify-full',
   };
 }
 

@@ -67,13 +67,15 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  * The URL determines how TLS is used:
  *
  * - Without `sslmode` and `sslrootcert`, the connection is encrypted if the server offers it, and nothing is verified.
- * - With `sslmode=require`, it is always encrypted. The certificate is verified only if `sslrootcert` is set.
+ * - With `sslmode=require`, the certificate and the host name are verified, as in `pg`. A rejected certificate fails the
+ *   start, also of a group that only runs jobs. If `sslrootcert` names a file, any host name is accepted. Otherwise,
+ *   `uselibpqcompat=true` or the variable `PGSSLMODE=no-verify` turns the verification off.
  * - With `sslmode=verify-full`, or with `sslrootcert` alone, the certificate and the host name are verified. The engine
  *   trusts the authorities in `sslrootcert`, or otherwise those of Node.js.
  * - `sslmode=false` means `disable`, and `sslmode=true` means `verify-full`. The parameter `ssl` accepts the same values,
  *   but `ssl=require` verifies the certificate and the host name.
- * - `PGSSLMODE` applies only if the URL has no `sslmode`. It cannot turn TLS on or off against the URL's `ssl`, nor off
- *   for a URL that names a certificate.
+ * - Apart from that opt-out, `PGSSLMODE` applies only if the URL has no `sslmode`. It cannot turn TLS on or off against
+ *   the URL's `ssl`, nor off for a URL that names a certificate.
  *
  * The URL may lead to PgBouncer, in session or transaction mode. The engine leaves nothing behind in sessions that the
  * application also uses. Through a pooler, instances poll instead of receiving notifications.

@@ -17,7 +17,13 @@ import { otherSchemaCheck } from './other-schema.js';
 import { rejectOtherSecret } from './other-secret.js';
 import { ServerHealth } from './server-health.js';
 import { ServerWatch } from './server-watch.js';
-import { type SharedLogEngine, type SharedLog, SharedLogRefusedError, genesis } from '../../log-store/shared-log.js';
+import {
+  type SharedLogEngine,
+  type SharedLog,
+  SharedLogRefusedError,
+  UntrustedServerError,
+  genesis,
+} from '../../log-store/shared-log.js';
 import { openUntraced } from '../../log-store/untraced-log.js';
 import { SharedLogDriver } from './shared-log-driver.js';
 
@@ -234,10 +240,12 @@ export class SharedLogReplica implements GroupEngine {
       return true;
     } catch (error) {
       if (host.isStopped()) return false;
+      const isFirstAttempt = this.timer === undefined && this.earlierFailure === undefined;
+      const mayWait = settings.onlyJobs === true && !(isFirstAttempt && error instanceof UntrustedServerError);
       const isUnsuitable = error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError;
       this.retryMs = isUnsuitable ? Math.min(2 * this.retryMs, openAgainMsMax) : openAgainMs;
       const isRefused = error instanceof OtherApplicationError;
-      if (isRefused ? settings.isStarting?.() : isUnsuitable && settings.onlyJobs !== true) {
+      if (isRefused ? settings.isStarting?.() : isUnsuitable && !mayWait) {
         await Promise.all([settings.owner?.close(), this.log.close()]);
         throw error;
       }
