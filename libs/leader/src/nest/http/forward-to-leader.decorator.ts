@@ -17,6 +17,10 @@ export interface ForwardMetadata {
  * Forwards the requests of a controller or handler to the leader. A follower relays the request unchanged and returns
  * the leader's response. Forwarding happens before guards and pipes, so those run on the leader.
  *
+ * The leader's application sees the client's `Host`, which travels with a MAC under the group's secret. With
+ * `auth: 'none'`, or an `auth` without `deriveKey`, it sees its own address. Nest's CSRF protection then needs
+ * `trustedOrigins` on a site without HTTPS.
+ *
  * The handler never runs on a follower. If no leader is known, the request waits up to 2 s for one and is then rejected
  * with 503.
  *

@@ -6,6 +6,7 @@ import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { inSpan, sendInTrace } from '../../primitives/tracing.js';
 import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
+import { hostHeaders } from './forwarded-host.js';
 import { toHttp } from './leader-error-response.js';
 import { discardConnections, type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
 import { problemException } from './problem-details.js';
@@ -59,6 +60,7 @@ async function relay(
           ...endToEnd(incoming.headers),
           ...described,
           ...clientHeaders(incoming),
+          ...hostHeaders(member.auth, incoming),
           ...route.headers,
           ...trace,
         },

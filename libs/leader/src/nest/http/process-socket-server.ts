@@ -1,8 +1,8 @@
-import { timingSafeEqual } from 'node:crypto';
 import { type Server as HttpServer, createServer as createHttpServer } from 'node:http';
 import { type Server, type Socket, createServer } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
+import { isOneOf } from '../../wire/signing/derived-macs.js';
 import { offerStream } from '../../wire/stream/stream-host.js';
 import { colocatedHeader, processSocketOf, socketProofHeader, socketProofs } from './process-socket.js';
 
@@ -39,13 +39,13 @@ export function serveProcessSocket(
   application: HttpServer,
   { bootId, auth }: { readonly bootId: string; readonly auth: CallAuthenticator | 'none' },
 ): Server | undefined {
-  const proofs = socketProofs(auth, bootId).map((proof) => Buffer.from(proof));
+  const proofs = socketProofs(auth, bootId);
   const isPortOpen = !(application instanceof TlsServer) && typeof application.address() !== 'string';
   if (proofs.length === 0 && !isPortOpen) return undefined;
   const isAdmitted = (head: string): boolean => {
     const given = proofLine.exec(head)?.[1];
     if (given === undefined) return isPortOpen && head.includes(`\r\n${colocatedHeader}: ${bootId}\r\n`);
-    return proofs.some((proof) => timingSafeEqual(proof, Buffer.from(given)));
+    return isOneOf(given, proofs);
   };
   const streamsOnly = streamsOnlyServer(application);
   const server = createServer((socket) => {

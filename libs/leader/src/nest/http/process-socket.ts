@@ -1,10 +1,10 @@
-import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inBackground } from '../../primitives/tracing.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
+import { macsOf } from '../../wire/signing/derived-macs.js';
 
 /**
  * The header with the boot id of the process that a forwarded request is meant for. Other processes may share its URL.
@@ -45,10 +45,7 @@ export async function isColocated(bootId: string): Promise<boolean> {
  * the name of a closed socket. The list is empty if the group has no key.
  */
 export function socketProofs(auth: CallAuthenticator | 'none', bootId: string): readonly string[] {
-  if (auth === 'none') return [];
-  return [auth.deriveKey?.(keyPurpose), auth.deriveSecondKey?.(keyPurpose)]
-    .filter((key) => key !== undefined)
-    .map((key) => createHmac('sha256', key).update(bootId).digest('hex'));
+  return macsOf(auth, keyPurpose, bootId);
 }
 
 /**
