@@ -1,4 +1,4 @@
-import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
+import type { CallerAuth } from '../../wire/signing/signature.js';
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import { type ProbeResult, probeProcess } from '../../wire/transport/process-probe.js';
@@ -6,7 +6,7 @@ import type { Claimant } from './log-record.js';
 
 export interface LeaderContactOptions {
   readonly group: string;
-  readonly auth: CallAuthenticator | 'none';
+  readonly auth: CallerAuth;
   readonly clock: Clock;
   readonly probe?: (url: string) => Promise<ProbeResult>;
   /** Called when the leader's process has ended. It may be called more than once for the same leader. */

@@ -9,6 +9,8 @@ export interface Claimant {
   readonly priority: number;
   /** Identifies the member's process. It changes with each start. */
   readonly bootId: string;
+  /** The random ID from which the tokens for calls to this process are derived. 0.11.0 and a custom `auth` have none. */
+  readonly callId?: string | undefined;
   /** How long followers wait for this leader's lease, in ms. Records written by 0.1.2 and earlier do not have it. */
   readonly leaseMs?: number;
   /**

@@ -6,6 +6,8 @@ import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
 import { messageOf } from '../../log-store/errors.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
+import type { CallerAuth } from '../../wire/signing/signature.js';
+import type { AddressLog } from './address-log.js';
 import type { GroupCensus } from './group-census.js';
 import { type GroupOwner, OtherApplicationError } from './group-owner.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
@@ -31,6 +33,10 @@ export interface SharedLogMemberSettings {
   readonly engine: SharedLogEngine;
   readonly clock: Clock;
   readonly bootId: string;
+  readonly callId?: string | undefined;
+  /** Authenticates calls to other members in place of the group's `auth`. */
+  readonly callerAuth?: CallerAuth;
+  readonly addresses?: AddressLog | undefined;
   /** Fingerprints of this member's shared secrets. If set, opening the log checks that the group uses one of them. */
   readonly acceptedSecrets?: readonly string[] | undefined;
   readonly isObserver?: boolean;
@@ -156,6 +162,7 @@ export class SharedLogReplica implements GroupEngine {
     await this.settings.census?.close();
     await this.contact?.close();
     await this.prompts?.close();
+    await this.settings.addresses?.close();
     await Promise.all([this.settings.owner?.close(), this.log.close()]);
   }
 
@@ -168,6 +175,17 @@ export class SharedLogReplica implements GroupEngine {
   /** The leader's process, or undefined if there is no leader or this process is the leader. */
   get leader(): Claimant | undefined {
     return this.contact?.leader;
+  }
+
+  /** Whether the log has been opened, and this process admitted to the group. */
+  get hasJoined(): boolean {
+    return this.driver !== undefined;
+  }
+
+  /** The leaders that this member has read of, beginning with the author of the log's last record. */
+  get leaders(): readonly Claimant[] {
+    const { lastAuthor = this.end.record?.by, claimants } = this.driver?.member ?? {};
+    return [...(lastAuthor === undefined ? [] : [lastAuthor]), ...(claimants?.all ?? [])];
   }
 
   /** Whether the leader is another process that cannot serve, and leads only because no other process does. */
@@ -232,6 +250,7 @@ export class SharedLogReplica implements GroupEngine {
       if (accepted !== undefined && this.end.record !== undefined)
         rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
       await settings.owner?.admit(this.end.record?.by, settings);
+      await settings.addresses?.join();
       this.refusal = undefined;
       health.responded('read', undefined, clock.now());
       if (this.log.created !== undefined) host.observer.tablesCreated?.(this.log.created);
@@ -246,7 +265,7 @@ export class SharedLogReplica implements GroupEngine {
       this.retryMs = isUnsuitable ? Math.min(2 * this.retryMs, openAgainMsMax) : openAgainMs;
       const isRefused = error instanceof OtherApplicationError;
       if (isRefused ? settings.isStarting?.() : isUnsuitable && !mayWait) {
-        await Promise.all([settings.owner?.close(), this.log.close()]);
+        await Promise.all([settings.owner?.close(), settings.addresses?.close(), this.log.close()]);
         throw error;
       }
       health.responded('read', isRefused ? undefined : messageOf(error), clock.now());
@@ -257,11 +276,11 @@ export class SharedLogReplica implements GroupEngine {
   }
 
   private takePart(host: EngineHost, snapshot: Awaited<ReturnType<SharedLog['loadSnapshot']>>): void {
-    const { engine, clock, bootId, sighted, census } = this.settings;
+    const { engine, clock, bootId, callId, callerAuth, sighted, census } = this.settings;
     const { name, auth, self, members, raft } = host.config;
     const contact = new LeaderContact({
       group: name,
-      auth,
+      auth: callerAuth ?? auth,
       clock,
       sighted,
       gone: (peer) => driver.submit({ kind: 'peerGone', peer: peer as ReplicaId }),
@@ -275,7 +294,7 @@ export class SharedLogReplica implements GroupEngine {
     checkSchema(this.end.record?.by);
     const driver = new SharedLogDriver(
       {
-        self: { id, url, priority, bootId, fingerprint, schema, pollMs: times?.pollMs },
+        self: { id, url, priority, bootId, callId, fingerprint, schema, pollMs: times?.pollMs },
         leaseMs: times?.leaseMs ?? engine.leaseMs,
         leaseMsMax: engine.leaseMsMax,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
@@ -316,7 +335,7 @@ export class SharedLogReplica implements GroupEngine {
   private promptLeader({ config }: EngineHost): void {
     const { record } = this.end;
     if (record === undefined || record.kind === 'release') return;
-    const calls = (this.prompts = new GroupCalls(config.name, config.auth));
+    const calls = (this.prompts = new GroupCalls(config.name, this.settings.callerAuth ?? config.auth));
     void Promise.allSettled([calls.prompt(record.by, promptMs).finally(() => calls.close())]);
   }
 }

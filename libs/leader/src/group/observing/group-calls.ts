@@ -1,7 +1,7 @@
 import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
-import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
+import type { CallerAuth } from '../../wire/signing/signature.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { encodeIntroduction } from '../../wire/group-id/introduction.js';
@@ -25,7 +25,7 @@ export class GroupCalls extends HttpMemberCalls {
 
   constructor(
     private readonly name: string,
-    auth: CallAuthenticator | 'none',
+    auth: CallerAuth,
   ) {
     const introduction = (): string | undefined =>
       this.groupId && encodeIntroduction({ groupId: this.groupId, isSettled: true, url: undefined });

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
+import { AddressLog } from '../../engines/shared-log/address-log.js';
 import { GroupCensus, type IdentifiedEngine } from '../../engines/shared-log/group-census.js';
 import { GroupOwner } from '../../engines/shared-log/group-owner.js';
+import { memberCredentials } from '../../engines/shared-log/member-credentials.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
@@ -29,6 +31,7 @@ import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { type SettledConfiguration, settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
+import type { AuthLookup, CallerAuth } from '../../wire/signing/signature.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import type { MemberRejections } from '../../wire/transport/member-rejections.js';
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
@@ -42,6 +45,9 @@ import { placementPorts } from './placement-ports.js';
 export interface GroupParts {
   readonly clock: Clock;
   readonly bootId: string;
+  /** See `Claimant.callId`. */
+  readonly callId: string | undefined;
+  readonly callerAuth: CallerAuth;
   readonly jobs: GroupJobs;
   readonly calls: GroupCalls;
   readonly queries: MemberQueries;
@@ -55,6 +61,7 @@ export interface AssembledGroup {
   readonly config: GroupConfig;
   readonly replica: GroupReplica;
   readonly server?: SharedLogReplica;
+  readonly credentials?: AuthLookup | undefined;
   readonly http?: HttpPeerTransport;
   readonly peerIdentities?: PeerIdentities;
   readonly census?: GroupCensus;
@@ -137,7 +144,7 @@ function onServer(
   parts: GroupParts,
   user: ReplicaUser,
 ): AssembledGroup {
-  const { clock, bootId, jobs, calls, applicationCheck } = parts;
+  const { clock, bootId, callId, callerAuth, jobs, calls, applicationCheck } = parts;
   const config = configOf(declared);
   const { name: group, auth } = config;
   const isObserver = declared.options.observer === true;
@@ -146,12 +153,19 @@ function onServer(
   const acceptedSecrets = isObserver || declared.options.replaceSecret === true ? undefined : ownSecrets;
   const probe = new OwnerProbe(calls, { id: config.nodeId, ownsUrl: false });
   const needsStateAtStart = isObserver || declared.isStandalone;
-  const { peerIdentities, census } = identityOnServer(engine, config, clock, user);
+  const { peerIdentities, census } = identityOnServer(engine, config, parts, user);
+  const addresses =
+    callId === undefined
+      ? undefined
+      : new AddressLog(engine, group, () => (isObserving() ? undefined : { ...config.self, callId }));
   const server = new SharedLogReplica(
     {
       engine,
       clock,
       bootId,
+      callId,
+      callerAuth,
+      addresses,
       acceptedSecrets,
       isObserver,
       needsStateAtStart,
@@ -181,12 +195,13 @@ function onServer(
   const mayBeScript = builtInChecks.includes(applicationCheck);
   const isObserving = (): boolean => isObserver || (mayBeScript && applicationCheck.isObserver);
   const listed = config.members.length > 1 ? config.members : undefined;
-  const placement = placementPorts(declared, peerIdentities, () => (isObserving() ? [] : listed));
+  const placement = placementPorts(declared, callerAuth, peerIdentities, () => (isObserving() ? [] : listed));
   const replica = new GroupReplica(config, { clock, engine: server, builtInChecks, placement }, user, extension);
   return {
     config,
     replica,
     server,
+    credentials: addresses && memberCredentials({ config, callId, addresses, leaders: () => server.leaders }),
     peerIdentities,
     census,
     needsPeers: false,
@@ -197,14 +212,16 @@ function onServer(
     start: async () => {
       await replica.start();
       if (mayBeScript && replica.isOpen) await applicationCheck.run();
+      // Only now does a worker know that it is not a script. If the server is unavailable, opening the log joins later.
+      if (mayBeScript && server.hasJoined) await Promise.allSettled([addresses?.join()]);
     },
   };
 }
 
 function identityOnServer(
   { identity }: IdentifiedEngine,
-  { name, auth, self, members }: GroupConfig,
-  clock: Clock,
+  { name, self, members }: GroupConfig,
+  { clock, callerAuth }: GroupParts,
   { observer }: ReplicaUser,
 ): Pick<AssembledGroup, 'peerIdentities' | 'census'> {
   if (identity === undefined) return {};
@@ -215,7 +232,7 @@ function identityOnServer(
     () => clock.now(),
     (found) => observer.otherGroup?.({ ...found, advice: `${advice}.` }),
   );
-  const calls = new HttpMemberCalls(name, auth, () => identities.header);
+  const calls = new HttpMemberCalls(name, callerAuth, () => identities.header);
   const peers = members.filter(({ id }) => id !== self.id);
   return { peerIdentities: identities, census: new GroupCensus({ peers, identities, advice, calls, clock }) };
 }
@@ -290,7 +307,12 @@ async function onRaft(declared: GroupDeclaration, parts: GroupParts, user: Repli
   const voters = (): readonly MemberOptions[] => replica.members.filter(({ kind }) => kind === 'voter');
   const replica: GroupReplica = new GroupReplica(
     config,
-    { ...network, ...engine.ports, engine, placement: http && placementPorts(declared, peerIdentities, voters) },
+    {
+      ...network,
+      ...engine.ports,
+      engine,
+      placement: http && placementPorts(declared, config.auth, peerIdentities, voters),
+    },
     user,
     jobs.extension({
       ...directJobLinks(config, parts),

@@ -1,4 +1,4 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import type { ReplicaId, Term } from '@quorumkit/raft';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import type { GroupCensus } from '../../engines/shared-log/group-census.js';
@@ -20,6 +20,9 @@ import { type Clock, SystemClock } from '../../primitives/clock.js';
 import { outsideTrace } from '../../primitives/tracing.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
+import { tokensOf } from '../../wire/signing/call-tokens.js';
+import { isSharedSecret } from '../../wire/signing/shared-secret.js';
+import type { AuthLookup, CallerAuth } from '../../wire/signing/signature.js';
 import type { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRejections } from '../../wire/transport/member-rejections.js';
 import { isColocated, processSocketOf } from '../http/process-socket.js';
@@ -62,6 +65,10 @@ export class HostedGroup {
   readonly refusals: MemberRejections;
   /** @internal Resolves when the part of `start` that the application did not wait for has ended. */
   backgroundStart: Promise<unknown> = Promise.resolve();
+  /** @internal Authenticates this process's calls to other members. */
+  readonly callerAuth: CallerAuth;
+  /** @internal The tokens that other members send to this process in place of the secret. */
+  readonly tokens: readonly string[];
   private readonly parts: GroupParts;
   private readonly shutdown = new GroupShutdown(this, () => isServerOptional(this.declared));
   private declared: GroupDeclaration;
@@ -75,9 +82,12 @@ export class HostedGroup {
   constructor(options: GroupOptions & { readonly observer?: boolean }, jobOptions?: GroupJobsOptions) {
     this.declared = { options, seed: randomInt(2 ** 47), isStandalone: false, basePath: '' };
     this.parsed = configOf(this.declared);
-    const { name, nodeId, auth, ports } = this.config;
+    const { name, nodeId, auth, ports, sharedLog } = this.config;
+    const callId = sharedLog !== undefined && isSharedSecret(auth) ? randomBytes(16).toString('base64url') : undefined;
+    this.tokens = callId === undefined ? [] : tokensOf(auth, callId);
+    this.callerAuth = callId === undefined ? auth : (...call) => this.credentialsFor(...call);
     const replica = (): GroupReplica | undefined => this.replica;
-    const calls = new GroupCalls(name, auth);
+    const calls = new GroupCalls(name, this.callerAuth);
     const leaderCalls = new LeaderCalls(calls);
     this.clock = ports.clock ?? new SystemClock();
     this.election = new GroupElection(replica, name, nodeId);
@@ -91,9 +101,11 @@ export class HostedGroup {
     this.parts = {
       clock: this.clock,
       bootId: this.bootId,
+      callId,
+      callerAuth: this.callerAuth,
       jobs: this.jobs,
       calls,
-      queries: new MemberQueries(name, auth, () => this.peerIdentities, this.refusals),
+      queries: new MemberQueries(name, this.callerAuth, () => this.peerIdentities, this.refusals),
       rejections: this.refusals,
       applicationCheck: new ColocatedApplicationCheck(replica, calls),
       isStarting: () => this.isStarting,
@@ -217,6 +229,12 @@ export class HostedGroup {
     await ended;
     if (hadStarted && !this.shutdown.hasBegun) this.replica?.allowServing();
     this.jobs.review();
+  }
+
+  /** Until the group's log is open, nothing shows who may receive what. */
+  private async credentialsFor(...call: Parameters<AuthLookup>): ReturnType<AuthLookup> {
+    const { server, credentials } = this.assembled ?? {};
+    return server?.hasJoined === true && credentials !== undefined ? credentials(...call) : 'none';
   }
 
   private declare(declared: Partial<GroupDeclaration>): void {

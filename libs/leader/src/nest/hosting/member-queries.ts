@@ -3,7 +3,7 @@ import type { MemberReply } from '../../wire/calls/member-status.js';
 import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
-import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
+import type { CallerAuth } from '../../wire/signing/signature.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { PeerHistory } from '../../group/runtime/first-start.js';
 import type { MemberRejections } from '../../wire/transport/member-rejections.js';
@@ -26,7 +26,7 @@ export class MemberQueries {
 
   constructor(
     private readonly group: string,
-    auth: CallAuthenticator | 'none',
+    auth: CallerAuth,
     private readonly peerIdentities: () => PeerIdentities | undefined,
     rejections: MemberRejections,
   ) {

@@ -56,7 +56,7 @@ export class MemberStreams {
 
   /** Returns a client that calls the leader's `StreamService` at `path` by POST, for use while no stream is open. */
   callerOf(group: HostedGroup, path: string, leader: CalledLeader): ServiceCaller {
-    return new ServiceCaller(group.config, path, leader);
+    return new ServiceCaller(group.config, path, leader, group.callerAuth);
   }
 
   hasAdded(group: HostedGroup): boolean {

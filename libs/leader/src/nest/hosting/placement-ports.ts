@@ -1,6 +1,7 @@
 import type { PlacementPorts } from '../../group/placement/placement-monitor.js';
 import { MeasurementCalls } from '../../wire/calls/measurement-calls.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
+import type { CallerAuth } from '../../wire/signing/signature.js';
 import { configOf, type GroupDeclaration } from './group-declaration.js';
 
 /**
@@ -10,6 +11,7 @@ import { configOf, type GroupDeclaration } from './group-declaration.js';
  */
 export function placementPorts(
   declared: GroupDeclaration,
+  callerAuth: CallerAuth,
   identities: PeerIdentities | undefined,
   voters: PlacementPorts['voters'],
 ): PlacementPorts | undefined {
@@ -18,7 +20,8 @@ export function placementPorts(
   if (declared.needsCalls !== true || auth === 'none' || ports.clock !== undefined || isSingleProcess) return undefined;
   return {
     voters,
-    connect: (peer) => new MeasurementCalls(peer, { group: name, auth, introduction: () => identities?.header }),
+    connect: (peer) =>
+      new MeasurementCalls(peer, { group: name, auth: callerAuth, introduction: () => identities?.header }),
     cpuMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;

@@ -1,11 +1,14 @@
 import { HttpException, Injectable } from '@nestjs/common';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
-import { withSecret } from '../../wire/signing/secret-header.js';
+import { hasToken } from '../../wire/signing/call-tokens.js';
+import { secretHeader, withSecret } from '../../wire/signing/secret-header.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type MemberCall, groupNamedIn } from './member-call.js';
 import { problemDetails } from './problem-details.js';
+
+const realm = 'Quorumkit realm="leader"';
 
 type Verifier = CallAuthenticator & Required<Pick<CallAuthenticator, 'verify'>>;
 
@@ -19,7 +22,7 @@ export class UnverifiedCallError extends HttpException {
     super(problemDetails(401, 'The call could not be verified; nothing was done.'), 401, { cause });
     const { wwwAuthenticate } = (cause ?? {}) as { readonly wwwAuthenticate?: string };
     this.isChallenge = wwwAuthenticate !== undefined;
-    this.wwwAuthenticate = wwwAuthenticate ?? 'Quorumkit realm="leader"';
+    this.wwwAuthenticate = wwwAuthenticate ?? realm;
   }
 }
 
@@ -58,6 +61,11 @@ export class CallVerification {
     if (known !== undefined) return known;
     const { method } = call;
     const headers = withSecret(call.headers, message);
+    const { tokens = [] } = this.groups.find(call.params?.group ?? groupNamedIn(call.query, call.body)) ?? {};
+    const isForThisProcess = hasToken(headers[secretHeader], tokens);
+    if (isForThisProcess === true) return 'verified';
+    // The challenge makes the caller read the call IDs again, whatever the application's guards would respond.
+    if (isForThisProcess === false) return new UnverifiedCallError({ wwwAuthenticate: realm });
     let rejection: HttpException | undefined;
     for (const verifier of verifiers)
       for (const path of this.pathsOf(call)) {

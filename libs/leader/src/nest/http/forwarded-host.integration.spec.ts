@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type IncomingHttpHeaders, type IncomingMessage, createServer, request } from 'node:http';
+import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { describe, expect, it } from '@jest/globals';
 import { Controller, HostParam, Post, Req } from '@nestjs/common';
@@ -8,10 +8,9 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { NodeAdapter } from '@nestjs/platform-node';
 import { until } from '@toystore/harness';
-import { afterTest } from '../../../test/after-test.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
+import { recordedAddress } from '../../../test/http/recorded-address.js';
 import { type ServerApplication, createApplication } from '../../../test/http/server-application.js';
-import { freePort } from '../../testing/free-port.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
@@ -61,23 +60,15 @@ describe.each<[string, () => AbstractHttpAdapter]>([
       const parts = { adapter: adapter(), controllers: [NotesController, TenantController] };
       return (await createApplication([{ name: 'main', engine, auth, ...more }], parts)).listen();
     };
-    const port = await freePort();
-    const leader = await member(leaderAuth, { members: [{ id: 'leader', url: `http://127.0.0.1:${port}` }] });
-    const forwarded: IncomingHttpHeaders[] = [];
-    const proxy = createServer((incoming, outgoing) => {
-      const { method, headers, url = '' } = incoming;
-      if (!url.startsWith('/leader/')) forwarded.push(headers);
-      const passed = request(leader.url + url, { method, headers, agent: false }, (response) =>
-        response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers)),
-      );
-      incoming.pipe(passed.on('error', () => outgoing.destroy()));
-    });
-    await once(proxy.listen(port, '127.0.0.1'), 'listening');
-    afterTest(() => void proxy.close().closeAllConnections());
+    const proxy = await recordedAddress();
+    const leader = await member(leaderAuth, { members: [{ id: 'leader', url: proxy.url }] });
+    proxy.target = leader.url;
     await until('a leader', () => leader.group.election.state().serving);
     const follower = await member(followerAuth, { lead: false, replaceSecret: true });
     await until('a follower', () => follower.group.election.state().leader === 'leader');
-    return { leader: leader.url, follower: follower.url, forwarded, proxyHost: `127.0.0.1:${port}` };
+    const forwarded = () =>
+      proxy.calls.filter(({ route }) => !route.includes('/leader/')).map(({ headers }) => headers);
+    return { leader: leader.url, follower: follower.url, forwarded, proxyHost: new URL(proxy.url).host };
   }
 
   it("reaches the leader's router and handler, while a proxy between the members sees the leader's", async () => {
@@ -89,17 +80,17 @@ describe.each<[string, () => AbstractHttpAdapter]>([
     expect(seen['headers']).toMatchObject({ authorization: 'Bearer ada' });
     expect(seen['headers']).not.toHaveProperty('x-leader-host');
     expect(await post(`${follower}/tenant`, { host })).toEqual({ tenant: 'acme' });
-    expect(forwarded.map((headers) => headers.host)).toEqual([proxyHost, proxyHost]);
+    expect(forwarded().map((headers) => headers.host)).toEqual([proxyHost, proxyHost]);
   });
 
   it('has a MAC that is valid for no other host, and opens no route', async () => {
     const { leader, follower, forwarded } = await start();
     await post(`${follower}/notes`, { host });
-    const [mac] = String(forwarded[0]?.['x-leader-host']).split(' ');
+    const [mac] = String(forwarded()[0]?.['x-leader-host']).split(' ');
 
     for (const value of [`${mac} bank.shop.example`, `${mac}`, `é ${host}`, ''])
       expect(await post(`${leader}/notes`, { 'x-leader-host': value })).toMatchObject({ hostname: '127.0.0.1' });
-    for (const headers of [forwarded[0] ?? {}, { 'x-leader-secret': mac }])
+    for (const headers of [forwarded()[0] ?? {}, { 'x-leader-secret': mac }])
       expect(await post(`${leader}/leader/transfers`, headers)).toMatchObject({ status: 401 });
   });
 

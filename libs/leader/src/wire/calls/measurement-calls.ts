@@ -1,4 +1,4 @@
-import type { CallAuthenticator } from '../signing/call-authenticator.js';
+import { type CallerAuth, UnknownReceiverError } from '../signing/signature.js';
 import { wrongReceiverStatuses } from '../transport/member-rejections.js';
 import { HttpMemberCalls } from './member-calls.js';
 import {
@@ -22,7 +22,7 @@ const silentCodes: ReadonlySet<unknown> = new Set(['UND_ERR_CONNECT_TIMEOUT', 'E
 
 interface Caller {
   readonly group: string;
-  readonly auth: CallAuthenticator | 'none';
+  readonly auth: CallerAuth;
   readonly introduction: () => string | undefined;
 }
 
@@ -68,6 +68,7 @@ export class MeasurementCalls {
       if (json.id === this.peer.id) return { kind: 'measurements', measurements: json };
       return { kind: json.url === this.peer.url ? 'unsupported' : 'rejected' };
     } catch (error) {
+      if (error instanceof UnknownReceiverError) return { kind: 'unsupported' };
       const { name, code } = error as NodeJS.ErrnoException;
       return { kind: name === 'TimeoutError' || silentCodes.has(code) ? 'silent' : 'failed' };
     }

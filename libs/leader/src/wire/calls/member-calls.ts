@@ -1,11 +1,11 @@
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
-import { type Dispatcher, Pool } from '../../primitives/undici.js';
-import type { CallAuthenticator } from '../signing/call-authenticator.js';
+import { Pool } from '../../primitives/undici.js';
+import type { CallHeaders } from '../signing/call-authenticator.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
 import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import { sendInBackground, sendInTrace } from '../../primitives/tracing.js';
-import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
+import { type CallerAuth, sendSigned } from '../signing/signature.js';
 import { groupHeader } from '../group-id/introduction.js';
 import { type MemberRejections, summarizeBody, wrongReceiverStatuses } from '../transport/member-rejections.js';
 import { type MemberReply, parseMemberStatus } from './member-status.js';
@@ -41,6 +41,12 @@ export interface MemberCalls {
   close(): Promise<void>;
 }
 
+interface TextResponse {
+  readonly status: number;
+  readonly headers: CallHeaders;
+  readonly text: string;
+}
+
 /**
  * Calls to these routes are made on behalf of application code, and continue its trace. All other calls are background
  * work.
@@ -70,7 +76,7 @@ export class HttpMemberCalls implements MemberCalls {
    */
   constructor(
     private readonly group: string,
-    private readonly auth: CallAuthenticator | 'none',
+    private readonly auth: CallerAuth,
     private readonly introduction: () => string | undefined = () => undefined,
     private readonly rejections?: MemberRejections,
     private readonly disconnected?: () => void,
@@ -163,8 +169,8 @@ export class HttpMemberCalls implements MemberCalls {
       ...(body && { 'content-type': isRaw ? 'application/octet-stream' : 'application/json' }),
       ...(introduction !== undefined && { [groupHeader]: introduction }),
     };
-    const send = (signature: Record<string, string>): Promise<Dispatcher.ResponseData> =>
-      (tracedRoutes.has(route) ? sendInTrace : sendInBackground)((trace) =>
+    const send = async (signature: Record<string, string>): Promise<TextResponse> => {
+      const response = await (tracedRoutes.has(route) ? sendInTrace : sendInBackground)((trace) =>
         this.pool(member).request({
           method,
           path,
@@ -173,19 +179,15 @@ export class HttpMemberCalls implements MemberCalls {
           signal,
         }),
       );
+      return { status: response.statusCode, headers: response.headers, text: await response.body.text() };
+    };
     const call = { method, path, receiver: member.id, body: body ?? new Uint8Array() };
     const pool = this.pool(member);
     try {
-      let response = await send(signatureOf(this.auth, call));
-      let text = await response.body.text();
-      const signature = response.statusCode === 401 && signatureAfterRejection(this.auth, call, response.headers);
-      if (signature) {
-        response = await send(signature);
-        text = await response.body.text();
-      }
+      const { status, text } = await sendSigned(this.auth, member, call, send);
       this.hasResponded.add(pool);
-      if (wrongReceiverStatuses.has(response.statusCode)) this.discard(member, pool);
-      return { status: response.statusCode, json: parseJson(text), text };
+      if (wrongReceiverStatuses.has(status)) this.discard(member, pool);
+      return { status, json: parseJson(text), text };
     } catch (error) {
       // On a slow link, a new pool may time out only because of its handshake, which the next call must not repeat.
       if (signal.aborted && this.hasResponded.has(pool)) this.discard(member, pool);

@@ -3,10 +3,19 @@ import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import type { CallAuthenticator } from './call-authenticator.js';
 import { secretHeader, withSecret } from './secret-header.js';
 
+/** The `verify` function of each result of `sharedSecret`, by its `sign` function. */
+const verifiers = new WeakMap<object, unknown>();
+
 /**
  * Creates a {@link CallAuthenticator} that trusts every caller that knows the secret as a member or a directory of the
- * group, and rejects all other callers. The secret is sent with each call, in the header `x-leader-secret`, so it does
- * not protect against an attacker who can read the traffic. Use TLS or a private network. `LeaderModule` removes that
+ * group, and rejects all other callers. A caller proves that in the header `x-leader-secret`.
+ *
+ * On PostgreSQL and etcd, another process may take over a member's address. A member therefore sends a token that is
+ * valid only at the process that it calls. It sends the secret itself only to a member that has recorded no ID for such
+ * tokens, as in release 0.11.0. Members on embedded Raft, a `LeaderDirectory`, and an authenticator that wraps this one
+ * always send the secret.
+ *
+ * Neither protects against an attacker who can read the traffic. Use TLS or a private network. `LeaderModule` removes the
  * header from every request before the application's middleware and handlers see it. Only Fastify's own logger can
  * see it earlier, on a server that Nest has not created, and only with a serializer that prints headers.
  *
@@ -32,7 +41,7 @@ export function sharedSecret(
         `16–512 visible ASCII characters are required${each === secret ? '' : ' as the second secret'}, got ${String(each).length}; generate a secret with \`openssl rand -hex 32\``,
       ]);
   const expected = accepted.map(digestOf);
-  return {
+  const auth: CallAuthenticator = {
     verifiesBody: false,
     sign: () => ({ [secretHeader]: secret }),
     verify: ({ headers }) => {
@@ -46,6 +55,18 @@ export function sharedSecret(
     // bytes long, which is of little use for guessing a secret.
     fingerprints: accepted.map((each) => keyOf(each, 'fingerprint').toString('hex', 0, 3)),
   };
+  verifiers.set(auth.sign, auth.verify);
+  return auth;
+}
+
+/** Whether `auth` is a result of `sharedSecret`, or a copy of one that signs and verifies in the same way. */
+export function isSharedSecret(auth: CallAuthenticator | 'none'): boolean {
+  return (
+    auth !== 'none' &&
+    auth.deriveKey !== undefined &&
+    verifiers.has(auth.sign) &&
+    verifiers.get(auth.sign) === auth.verify
+  );
 }
 
 function keyOf(secret: string, purpose: string): Buffer {

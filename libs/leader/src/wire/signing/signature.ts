@@ -2,6 +2,37 @@ import type { CallAuthenticator, CallHeaders, CallToSign } from './call-authenti
 
 type PlainCall = Pick<CallToSign, 'method' | 'path' | 'receiver' | 'body'>;
 
+export interface Receiver {
+  readonly id: string;
+  readonly url: string;
+}
+
+/** Selects the authenticator of one call. `wasRejected` means that the call is being repeated after a 401 response. */
+export type AuthLookup = (
+  receiver: Receiver,
+  attempt: { readonly wasRejected: boolean },
+) => Promise<CallAuthenticator | 'none'>;
+
+export type CallerAuth = CallAuthenticator | 'none' | AuthLookup;
+
+/** The call was not sent, because neither the logs nor the options name its receiver. */
+export class UnknownReceiverError extends Error {}
+
+/** Sends a call with its authentication headers, and once more after a 401 response if that may help. */
+export async function sendSigned<Response extends { readonly status: number; readonly headers: CallHeaders }>(
+  auth: CallerAuth,
+  receiver: Receiver,
+  call: PlainCall,
+  send: (signature: Record<string, string>) => Promise<Response>,
+): Promise<Response> {
+  const first = typeof auth === 'function' ? await auth(receiver, { wasRejected: false }) : auth;
+  const response = await send(signatureOf(first, call));
+  if (response.status !== 401) return response;
+  const second = typeof auth === 'function' ? await auth(receiver, { wasRejected: true }) : auth;
+  const signature = signatureAfterRejection(second, call, response.headers);
+  return signature === undefined ? response : send(signature);
+}
+
 /**
  * Returns the authentication headers for a call that will be signed again and resent once if it gets a 401 response.
  */

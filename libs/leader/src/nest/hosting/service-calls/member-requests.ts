@@ -3,7 +3,7 @@ import { Agent as TlsAgent, request as httpsRequest } from 'node:https';
 import { splitMemberUrl } from '../../../primitives/member-rules.js';
 import { inBackground } from '../../../primitives/tracing.js';
 import type { CallAuthenticator } from '../../../wire/signing/call-authenticator.js';
-import { signatureAfterRejection, signatureOf } from '../../../wire/signing/signature.js';
+import { type CallerAuth, sendSigned } from '../../../wire/signing/signature.js';
 import { socketHeaders } from '../../http/process-socket.js';
 import { parseJsonFields } from '../../../primitives/parse-json.js';
 
@@ -45,6 +45,7 @@ export class MemberRequests {
   constructor(
     private readonly auth: CallAuthenticator | 'none',
     private readonly member: MemberAddress,
+    private readonly callerAuth: CallerAuth,
   ) {
     const { origin, host } = new URL(member.url);
     this.origin = member.socketPath === undefined ? origin : `http://${host}`;
@@ -53,9 +54,9 @@ export class MemberRequests {
 
   async send({ method, route, headers, body = Buffer.alloc(0) }: MemberRequest): Promise<MemberResponse> {
     const call = { method, path: splitMemberUrl(this.member.url).path + route, receiver: this.member.id, body };
-    const response = await this.exchange(call, { ...headers, ...signatureOf(this.auth, call) });
-    const signature = response.status === 401 && signatureAfterRejection(this.auth, call, response.headers);
-    return signature ? this.exchange(call, { ...headers, ...signature }) : response;
+    return sendSigned(this.callerAuth, this.member, call, (signature) =>
+      this.exchange(call, { ...headers, ...signature }),
+    );
   }
 
   close(): void {

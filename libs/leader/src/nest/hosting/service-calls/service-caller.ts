@@ -1,4 +1,5 @@
 import type { GroupConfig } from '../../../group/options/parse-group-options.js';
+import type { CallerAuth } from '../../../wire/signing/signature.js';
 import { newNonce } from '../../../wire/stream/handshake.js';
 import { type MemberAddress, MemberRequests } from './member-requests.js';
 import { type ServiceResponse, seal, serviceCallKeys, serviceCallPath, unseal } from './service-call.js';
@@ -21,8 +22,9 @@ export class ServiceCaller {
     private readonly config: GroupConfig,
     private readonly service: string,
     private readonly leader: CalledLeader,
+    callerAuth: CallerAuth,
   ) {
-    this.requests = new MemberRequests(config.auth, leader);
+    this.requests = new MemberRequests(config.auth, leader, callerAuth);
   }
 
   /**
