@@ -11,7 +11,7 @@ const paired = new Set(
   earlier-release/cache-behaviour earlier-release/change-log-upgrade export-command forgotten-separator offline-export
   jest-debugger lost-orders max-cost max-cost-upgrade private-notes stored-triggers shop-settings nightly/cache-behaviour
   nightly/bundles nightly/containers nightly/monitoring nightly/npm-scripts nightly/nx-serve nightly/nx-targets
-  nightly/single-faults nightly/store-upgrade nightly/application-upgrade stored-leftovers`
+  nightly/single-faults nightly/store-upgrade nightly/application-upgrade stored-leftovers earlier-release/instances-upgrade`
     .split(/\s+/)
     .map((name) => join('src', `${name}.e2e-spec.ts`)),
 );

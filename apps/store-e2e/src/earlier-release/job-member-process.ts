@@ -2,16 +2,18 @@ import 'reflect-metadata';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Controller, Module, Param, Post } from '@nestjs/common';
+import { Controller, Headers, Module, Param, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { CoherentCache, CoherentCacheModule } from '@quorumkit/cache';
 import { acrossInstances } from '@quorumkit/cache/leader';
 import {
   type Election,
+  ForwardToLeader,
   type JobRun,
   type GroupOptions,
   InjectElection,
   LeaderCron,
+  LeaderGroups,
   LeaderJob,
   LeaderJobs,
   LeaderModule,
@@ -22,7 +24,7 @@ import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
 import { groupSecret, logRequest } from './request-log.js';
 
-const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = process.env;
+const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '', LISTED } = process.env;
 const never = '0 0 29 2 *';
 /** This file stands for the database that all members share. */
 const priceFile = join(DATA_DIR, '../price');
@@ -126,11 +128,28 @@ class PriceController {
   }
 }
 
+@Controller('members')
+class MembersController {
+  constructor(private readonly groups: LeaderGroups) {}
+
+  @Post('forwarded')
+  @ForwardToLeader()
+  forwarded(@Headers('host') host: string): string {
+    return `${NODE_ID} at ${host}`;
+  }
+
+  @Post('responding')
+  async responding(): Promise<readonly string[]> {
+    const others = (await this.groups.find()?.commandsOfOthers()) ?? [];
+    return others.filter(({ commands }) => commands !== undefined).map(({ id }) => id);
+  }
+}
+
 const members = MEMBERS.split(',').map((url, place) => ({ id: `member-${place + 1}`, url, priority: 1 }));
 const options: GroupOptions = {
   name: 'main',
   nodeId: NODE_ID,
-  members: members.filter(({ id }) => ENGINE === '' || id === NODE_ID),
+  members: members.filter(({ id }) => ENGINE === '' || LISTED === 'true' || id === NODE_ID),
   dataDir: DATA_DIR,
   auth: sharedSecret(groupSecret),
   engine: ENGINE === '' ? raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
@@ -143,7 +162,7 @@ const options: GroupOptions = {
     LeaderModule.forRoot({ metrics: false, groups: [options] }),
     CoherentCacheModule.forRoot({ metrics: false, instances: acrossInstances() }),
   ],
-  controllers: [JobsController, PriceController],
+  controllers: [JobsController, PriceController, MembersController],
 })
 class MemberModule {}
 

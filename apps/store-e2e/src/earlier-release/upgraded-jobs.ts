@@ -34,11 +34,14 @@ export async function stopGroup(): Promise<void> {
 }
 
 /** Starts all members on the previous release. */
-export async function startGroup(server: TestServer | undefined): Promise<[Member, Member, Member]> {
+export async function startGroup(
+  server: TestServer | undefined,
+  variables: Record<string, string> = {},
+): Promise<[Member, Member, Member]> {
   folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
   earlier = await EarlierRelease.install(previousRelease, names);
   const urls = portBlock(await findFreeBasePort(), {}).orders.map((port) => `http://127.0.0.1:${port}`);
-  const env = { MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
+  const env = { MEMBERS: urls.join(), ENGINE: server?.url ?? '', ...variables };
   const programOf = await earlier.build(program);
   members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env, programOf));
   for (const member of members) member.start();
