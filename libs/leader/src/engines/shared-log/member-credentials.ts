@@ -13,6 +13,14 @@ interface CredentialSources {
   readonly leaders: () => readonly Claimant[];
 }
 
+/** In a group without a secret, a leader's call ID lets a probe of its status pass the application's guards. */
+export function probeCredentials(leaders: CredentialSources['leaders']): AuthLookup {
+  return async ({ id }, { wasRejected }) => {
+    const callId = leaders().find((each) => each.id === id)?.callId;
+    return callId === undefined || wasRejected ? 'none' : signerOf(tokensOf('none', callId));
+  };
+}
+
 /**
  * Decides what a call to a member carries in place of the secret, because any process may have taken over the member's
  * address. Only the logs and the options decide that. A rejection merely causes another read.

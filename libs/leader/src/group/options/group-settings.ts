@@ -58,7 +58,8 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
    * A call that the package has verified bypasses the application's global guards, interceptors, pipes, filters, rate
    * limits, CSRF protection and body parsers. With `'none'`, or with an authenticator that has no `verify`, all of
    * these apply to calls between members. Your guards must then admit the members, and a rate limit must allow ten or
-   * more messages per second from each.
+   * more messages per second from each. The exception is a probe of the leader's status on PostgreSQL or etcd, which
+   * bypasses them with `'none'` too.
    *
    * Calls between members use direct connections. They ignore `HTTP_PROXY`, `NODE_USE_ENV_PROXY`, and the global agents
    * and dispatcher of Node.js, including their TLS settings.

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { AddressLog } from '../../engines/shared-log/address-log.js';
 import { GroupCensus, type IdentifiedEngine } from '../../engines/shared-log/group-census.js';
 import { GroupOwner } from '../../engines/shared-log/group-owner.js';
-import { memberCredentials } from '../../engines/shared-log/member-credentials.js';
+import { memberCredentials, probeCredentials } from '../../engines/shared-log/member-credentials.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
@@ -155,7 +155,7 @@ function onServer(
   const needsStateAtStart = isObserver || declared.isStandalone;
   const { peerIdentities, census } = identityOnServer(engine, config, parts, user);
   const addresses =
-    callId === undefined
+    callId === undefined || auth === 'none'
       ? undefined
       : new AddressLog(engine, group, () => (isObserving() ? undefined : { ...config.self, callId }));
   const server = new SharedLogReplica(
@@ -180,6 +180,7 @@ function onServer(
     },
     group,
   );
+  const leaders = (): SharedLogReplica['leaders'] => server.leaders;
   const openReports = (): StoredReports =>
     new StoredReports({ engine, group, clock }, (report) => jobs.received(report));
   const extension = jobs.extension({
@@ -201,7 +202,7 @@ function onServer(
     config,
     replica,
     server,
-    credentials: addresses && memberCredentials({ config, callId, addresses, leaders: () => server.leaders }),
+    credentials: addresses ? memberCredentials({ config, callId, addresses, leaders }) : probeCredentials(leaders),
     peerIdentities,
     census,
     needsPeers: false,

@@ -69,6 +69,8 @@ export class HostedGroup {
   readonly callerAuth: CallerAuth;
   /** @internal The tokens that other members send to this process in place of the secret. */
   readonly tokens: readonly string[];
+  /** @internal In a group without a secret, the tokens that admit `GET /leader/status` and nothing else. */
+  readonly probeTokens: readonly string[];
   private readonly parts: GroupParts;
   private readonly shutdown = new GroupShutdown(this, () => isServerOptional(this.declared));
   private declared: GroupDeclaration;
@@ -83,8 +85,10 @@ export class HostedGroup {
     this.declared = { options, seed: randomInt(2 ** 47), isStandalone: false, basePath: '' };
     this.parsed = configOf(this.declared);
     const { name, nodeId, auth, ports, sharedLog } = this.config;
-    const callId = sharedLog !== undefined && isSharedSecret(auth) ? randomBytes(16).toString('base64url') : undefined;
-    this.tokens = callId === undefined ? [] : tokensOf(auth, callId);
+    const hasCallId = sharedLog !== undefined && (auth === 'none' || isSharedSecret(auth));
+    const callId = hasCallId ? randomBytes(16).toString('base64url') : undefined;
+    const tokens = callId === undefined ? [] : tokensOf(auth, callId);
+    [this.tokens, this.probeTokens] = auth === 'none' ? [[], tokens] : [tokens, []];
     this.callerAuth = callId === undefined ? auth : (...call) => this.credentialsFor(...call);
     const replica = (): GroupReplica | undefined => this.replica;
     const calls = new GroupCalls(name, this.callerAuth);

@@ -1,6 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
+import { hasToken } from '../../wire/signing/call-tokens.js';
+import { secretHeader, withSecret } from '../../wire/signing/secret-header.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { peerMessageBytesMax } from '../hosting/raw-body.js';
@@ -8,7 +10,7 @@ import { acceptBinaryBodies } from './binary-bodies.js';
 import { CallVerification, UnverifiedCallError } from './call-verification.js';
 import { giveBack, holdBody } from './held-body.js';
 import { type NodeRequest, type RequestActions, interceptRequests } from './intercept-requests.js';
-import { bytesIn, callIn } from './member-call.js';
+import { bytesIn, callIn, groupNamedIn } from './member-call.js';
 import { MemberRoutes, groupOfMessage } from './member-routes.js';
 
 /**
@@ -16,6 +18,7 @@ import { MemberRoutes, groupOfMessage } from './member-routes.js';
  * passed on to the application.
  */
 const heldBytesMax = 64 * 1024 * 1024;
+const statusRoute = 'GET /leader/status';
 const nothing = Buffer.alloc(0);
 
 /**
@@ -49,6 +52,11 @@ export class VerifiedCalls implements OnModuleInit {
     const servesCalls = (): boolean =>
       this.groups.all.some(({ config }) => !config.isSingleProcess && !config.isClosed);
     acceptBinaryBodies(httpAdapter, (request) => this.routes.has(routeOf(request)) && servesCalls());
+    if (this.groups.all.some(({ probeTokens }) => probeTokens.length > 0))
+      interceptRequests(httpAdapter, (request, response, actions) => {
+        if (routeOf(request) === statusRoute) this.receiveProbe(request, response, actions);
+        else actions.pass();
+      });
     if (!this.verification.isPossible) return;
     const isInFront = interceptRequests(httpAdapter, (request, response, actions) => {
       const route = routeOf(request);
@@ -64,6 +72,18 @@ export class VerifiedCalls implements OnModuleInit {
     this.groups.warn(
       `calls between members cannot bypass the application's global middleware and guards on the HTTP adapter ${JSON.stringify(type)}. If those reject them, the group may have no leader. Let requests below ${basePath}/leader and ${basePath}/raft pass, because this package authenticates them itself. Alternatively, use Express, Fastify or NodeAdapter`,
     );
+  }
+
+  /**
+   * Serves another member's status probe in a group without a secret. A member that has never reached a process cannot
+   * conclude from its closed port that it has ended.
+   */
+  private receiveProbe(request: NodeRequest, response: ServerResponse, actions: RequestActions): void {
+    const call = callIn(request, undefined);
+    const { probeTokens = [] } = this.groups.find(groupNamedIn(call.query, undefined)) ?? {};
+    if (hasToken(withSecret(call.headers, request)[secretHeader], probeTokens) !== true) return actions.pass();
+    actions.take();
+    void this.routes.serve(response, (reply) => this.routes.handle(statusRoute, call, reply));
   }
 
   /**

@@ -8,8 +8,10 @@ const tokenLength = 32;
 
 /**
  * Returns the tokens that the process with this call ID accepts, and no other process does. A caller sends the first.
+ * Without a secret, the token is the ID itself, which only a reader of the group's log knows.
  */
 export function tokensOf(auth: CallAuthenticator | 'none', callId: string): readonly string[] {
+  if (auth === 'none') return [callId];
   return macsOf(auth, 'call token', callId).map((mac) => mac.slice(0, tokenLength));
 }
 
