@@ -110,5 +110,9 @@ function rejectionOf(error: unknown): unknown {
  * @param group - The name of the calling leader's group.
  */
 export function RequireFence(group: string): ClassDecorator & MethodDecorator {
-  return applyDecorators(SetMetadata(requireFenceMetadata, { group }), UseGuards(FenceGuard), UseInterceptors(FenceGuard));
+  return applyDecorators(
+    SetMetadata(requireFenceMetadata, { group }),
+    UseGuards(FenceGuard),
+    UseInterceptors(FenceGuard),
+  );
 }

@@ -103,8 +103,7 @@ describe('a call between the members of a group on a server', () => {
       .memberStreams.callerOf(follower.group, '/', { id: 'a', url: a.url, term });
     afterTest(() => caller.close());
     const posted = await caller.call(Buffer.alloc(0));
-    for (const route of ['GET /leader/status', 'POST /leader/measurements'])
-      await served(a, route);
+    for (const route of ['GET /leader/status', 'POST /leader/measurements']) await served(a, route);
     for (const route of ['GET /leader/fitness', 'POST /leader/measurements']) await served(b, route);
 
     expect([script.isObserver, result, posted.kind]).toEqual([true, 'applied', 'absent']);
