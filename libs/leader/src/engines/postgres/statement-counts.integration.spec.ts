@@ -8,6 +8,7 @@ import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
 import type { SharedLog } from '../../log-store/shared-log.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { postgres } from './index.js';
+import { PostgresInbox } from './postgres-inbox.js';
 
 jest.setTimeout(60_000);
 
@@ -29,7 +30,7 @@ class Mailer {
     return log;
   }
 
-  it("a leader's `schedule` takes five round trips and ten statements", async () => {
+  it("a leader's `schedule` takes one round trip and two prepared statements", async () => {
     const engine = postgres(server.url, { callMs: 30_000 });
     const leader = LeaderModule.forRoot({ engine, auth: 'none', metrics: false });
     const root = { module: class App {}, imports: [leader], providers: [Mailer] };
@@ -38,14 +39,16 @@ class Mailer {
     const jobs = app.get(LeaderJobs);
     await until('a leader', async () => (await jobs.list()).length > 0);
     const [calls, at] = [200, new Date(Date.now() + 86_400_000)];
-    const spies = (['sync', 'bind'] as const).map((name) => jest.spyOn(Connection.prototype, name));
+    const inserts = jest.spyOn(PostgresInbox.prototype, 'insert');
+    await until('the inbox', () =>
+      jobs.schedule('mail', { id: 'first', at }).then(() => inserts.mock.calls.length > 0),
+    );
+    const spies = (['sync', 'bind', 'parse'] as const).map((name) => jest.spyOn(Connection.prototype, name));
 
     for (let n = 0; n < calls; n++) await jobs.schedule('mail', { id: `user-${n}`, at });
 
     // Polls and the lease's renewals add less than one to each figure.
-    const [trips, statements] = spies.map(({ mock }) => Math.floor(mock.calls.length / calls));
-    expect(trips).toBeLessThanOrEqual(5);
-    expect(statements).toBeLessThanOrEqual(10);
+    expect(spies.map(({ mock }) => Math.floor(mock.calls.length / calls))).toEqual([1, 2, 0]);
   });
 
   it.each([1000, 100_000, 300_000])('a read of slots of %i bytes ends early only if it is full', async (bytes) => {
