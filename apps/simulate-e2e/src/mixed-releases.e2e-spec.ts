@@ -21,11 +21,14 @@ describe.each(['old old old', 'old old new', 'old new new', 'new old old', 'new 
     it('have no stale value after mutate on any of them', async () => {
       expect(await staleReads(releases)).toEqual([]);
     });
+
+    it('have no stale value after a short write, which 0.11.0 invalidates before its commit', async () => {
+      expect(await staleReadsAfterShortWrites(releases)).toEqual([]);
+    });
   },
 );
 
-/** Lets each instance write after each order of reads, and describes the writer of each stale read. */
-async function staleReads(releases: string): Promise<string[]> {
+async function start(releases: string) {
   const world = new World(1);
   const starts = releases.split(' ').map((release) => (release === 'old' ? oldRelease : currentRelease));
   const fleet = new Fleet(world, { instances: ['serves', 'serves', 'serves'] }, starts);
@@ -40,7 +43,34 @@ async function staleReads(releases: string): Promise<string[]> {
   fleet.elect(fleet.members[0] as Member, []);
   // A new leader empties all caches once more, which would hide stale values.
   await world.runUntil(10_000);
+  return { world, fleet, on };
+}
 
+/** Lets each instance write for 2 ms several times, while all instances read until the commit. */
+async function staleReadsAfterShortWrites(releases: string): Promise<string[]> {
+  const { world, fleet, on } = await start(releases);
+  const stale: string[] = [];
+  let quantity = 1;
+  const read = ({ cache }: Application) => cache.wrap('stock/tux', () => quantity);
+  const write = async ({ process }: Member) => {
+    await new Promise<void>((resolve) => process.after(1.9, resolve));
+    for (const member of fleet.members) startTask(member, async (application) => void (await read(application)));
+    await new Promise<void>((resolve) => process.after(0.1, resolve));
+    return ++quantity;
+  };
+  for (const [writer, member] of fleet.members.entries())
+    for (let round = 0; round < 5; round++) {
+      await on(String(writer), ({ cache }) => cache.mutate('stock/tux', () => write(member)));
+      for (const reader of '012') if ((await on(reader, read)) !== quantity) stale.push(`${reader} after ${writer}`);
+      await world.runUntil(world.now + 600);
+    }
+  fleet.stop();
+  return stale;
+}
+
+/** Lets each instance write after each order of reads, and describes the writer of each stale read. */
+async function staleReads(releases: string): Promise<string[]> {
+  const { fleet, on } = await start(releases);
   const stale: string[] = [];
   for (const writer of '012')
     for (const earlierReaders of ['0', '1', '2', '012', '120', '201']) {

@@ -36,7 +36,6 @@ export function acrossTwo(time: ManualScheduler): Record<'reader' | 'writer', Co
         hangUp: () => undefined,
       },
       time,
-      { overlap: false },
     );
   const leader = start(true);
   const follower = start(false);

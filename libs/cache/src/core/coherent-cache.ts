@@ -183,7 +183,7 @@ export function joinSuffices(loaded: Version, minimum: Version | undefined): boo
  * Decides how to serve a request that bypasses the cache. It shares another request's load only if that load has not
  * started yet, because only then does the load see every write that was acknowledged before the request arrived.
  */
-export function passThrough<V>(
+function passThrough<V>(
   cache: CoherentCacheState<V>,
   key: CacheKey,
   now: number,

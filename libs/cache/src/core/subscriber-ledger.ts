@@ -123,11 +123,8 @@ export interface Announcement {
   readonly sequence: number;
   /** If false, the invalidations are still delivered, but the mutation does not wait for acknowledgements. */
   readonly awaited: boolean;
-  /**
-   * The subscribed caches to skip, because they have already invalidated the keys, or because another process notifies
-   * them and waits for them.
-   */
-  readonly except?: string | readonly string[] | undefined;
+  /** The session of a cache to skip, because it has already invalidated the keys. */
+  readonly except?: string | undefined;
 }
 
 /**
@@ -139,10 +136,9 @@ export function announce(ledger: SubscriberLedger, change: Announcement, now: nu
   expireLeases(ledger, now);
   block(ledger, change.mutation);
   ledger.sequence = Math.max(ledger.sequence, change.sequence);
-  const except = typeof change.except === 'string' ? [change.except] : change.except;
   for (const session of [...ledger.sessions.values()]) {
     if (session.leaseEndsAt === neverLeased) continue;
-    if (except?.includes(session.name) === true) continue;
+    if (session.name === change.except) continue;
     // A cache whose lease has expired would miss this write. It is unsubscribed, and must start empty if it returns.
     if (now >= session.leaseEndsAt) dropSession(ledger, session);
     else for (const key of change.keys) enqueue(ledger, session, key, change, now);

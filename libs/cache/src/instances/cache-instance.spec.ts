@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 
-import { variantOf } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { createInstanceInMemory, type InstanceInMemory } from '../testing/instance-in-memory.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
@@ -11,20 +10,18 @@ import type { CallResponse } from './messages.js';
 interface Link {
   failure?: Error | undefined;
   alter?: (response: CallResponse) => Promise<CallResponse>;
-  readonly calls: string[];
 }
 
 const started: InstanceInMemory[] = [];
 afterEach(() => started.splice(0).forEach(({ instance }) => instance.stop()));
 
 /** Starts a reading and a writing cache instance. The reader is the leader, and has cached `toys/tux`. */
-async function twoInstances(options: InstanceOptions = {}, link: Link = { calls: [] }) {
+async function twoInstances(options: InstanceOptions = {}, link: Link = {}, startupMs = 100) {
   const time = new ManualScheduler();
   const group = (isSelf: boolean): InstanceGroup => ({
     leader: () => ({ term: 1, isSelf }),
     proveLeadership: async () => 1,
     call: (term, call) => {
-      link.calls.push(call.kind);
       if (link.failure) return Promise.reject(link.failure);
       const response = leader.instance.handleCall(term, call);
       return link.alter ? response.then(link.alter) : response;
@@ -34,7 +31,7 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
   const leader = createInstanceInMemory(group(true), time);
   const follower = createInstanceInMemory(group(false), time, options);
   started.push(leader, follower);
-  await time.advance(100);
+  await time.advance(startupMs);
   await leader.cache.wrap('toys/tux', () => 10);
   expect(leader.cache.get('toys/tux')).toBe(10);
   return { time, link, reader: leader.cache, writer: follower.cache, leader, follower };
@@ -226,7 +223,7 @@ describe('a cached value that is computed from another cached entry', () => {
     let price = 10;
     let offer = async (): Promise<number> => price;
     // Read `offers/today` before each leader response is delivered, so that it is recomputed between invalidations.
-    const link: Link = { calls: [], alter: (response) => offer().then(() => response) };
+    const link: Link = { alter: (response) => offer().then(() => response) };
     const { leader, follower } = await twoInstances({}, link);
     offer = () => follower.cache.wrap('offers/today', () => follower.cache.wrap('prices/tux', () => price));
     await Promise.all([offer(), follower.cache.wrap('names/tux', () => 7)]);
@@ -240,125 +237,72 @@ describe('a cached value that is computed from another cached entry', () => {
   });
 });
 
-describe('the fast path for short writes, in which other instances briefly stop caching a key instead of being notified after the commit,', () => {
-  async function afterOneChange(options?: InstanceOptions, tookMs = 2) {
-    const two = await twoInstances(options);
-    const { time, writer, link } = two;
-    const begin = (ms: number, keys = ['toys/tux']) =>
-      writer.mutate(keys, () => new Promise<void>((resolve) => time.after(ms, resolve)));
-    await Promise.all([begin(tookMs, ['toys/fox']), time.advance(1_000)]);
-    link.calls.length = 0;
-    return { ...two, begin };
+describe('a short write that follows other short writes', () => {
+  async function afterShortWrites() {
+    const two = await twoInstances();
+    for (const key of ['toys/fox', 'toys/owl']) await two.writer.mutate(key, () => undefined);
+    await two.time.advance(1_000);
+    return two;
   }
 
-  it.each([
-    ['takes 2 ms too', 2, ['toys/tux'], {}, ['hold-off']],
-    ['leaves no margin for clock drift', 3.9, ['toys/tux'], {}, ['hold-off', 'tell']],
-    ['also names a group', 2, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
-    ['also names another collection', 2, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
-    ['runs with overlap: false', 2, ['toys/tux'], { overlap: false }, ['note', 'tell']],
-  ])(
-    'calls the leader once for an eligible write that ends in time, and twice otherwise: the write %s',
-    async (_, ms, keys, options, calls) => {
-      const { time, link, reader, begin } = await afterOneChange(options);
+  it('is rejected before it runs, from the moment when the leader is lost', async () => {
+    const { time, link, writer } = await afterShortWrites();
+    link.failure = new Error('the cable is cut');
+    let price = 10;
 
-      await Promise.all([begin(ms, keys), time.advance(30)]);
+    const change = caught(writer.mutate('toys/tux', () => (price = 12)));
+    await time.advance(5_100);
 
-      expect(link.calls).toEqual(calls);
-      expect(reader.get('toys/tux')).toBeUndefined();
-    },
-  );
+    expect([await change, price]).toEqual([expect.objectContaining({ status: 503 }), 10]);
+  });
 
-  it.each(['toys/tux', variantOf('toys/tux', '/toys/tux')] as const)(
-    'stops other instances from caching %j for 4 ms when the write is expected to take 2 ms, and explain() reports why',
-    async (key) => {
-      const { time, reader, begin } = await afterOneChange();
-      await Promise.all([begin(2), time.advance(3)]);
+  it('leaves the rest of its collection cached if its instance crashes afterwards', async () => {
+    const { time, link, reader } = await afterShortWrites();
 
-      await reader.wrap(key, () => 11);
-      const explained = reader.explain(key);
-      await time.advance(1);
-      await reader.wrap(key, () => 12);
+    link.failure = new Error('gone');
+    await time.advance(13_000);
 
-      expect(explained).toMatchObject({
-        wouldServe: 'pass',
-        because: expect.stringContaining('is writing to this key'),
-      });
-      expect(explained.pastRequests).toContainEqual(expect.objectContaining({ reason: 'changing' }));
-      expect(reader.get(key)).toBe(12);
-    },
-  );
+    expect(reader.get('toys/tux')).toBe(10);
+  });
+});
 
-  it.each(['toys/Tux', 'toys/5f0c1b2e-7a3d-4c68-9b1e-2d4f6a8c0e13'] as const)(
-    'stops other instances from caching %s, which has several spellings',
-    async (key) => {
-      const { time, reader, begin } = await afterOneChange();
-      await Promise.all([begin(2, [key]), time.advance(3)]);
+describe('an invalidation that release 0.11.0 sends before its commit', () => {
+  const change = { id: `${'0'.repeat(32)}.1`, keys: ['toys/tux'] } as const;
 
-      await reader.wrap(key, () => 11);
+  it('is applied by the leader when the time for the commit has passed', async () => {
+    const { time, leader, writer: follower } = await twoInstances();
 
-      expect(reader.get(key)).toBeUndefined();
-    },
-  );
+    const response = leader.instance.handleCall(1, { kind: 'hold-off', change, ms: 3.5 });
+    await time.advance(3);
+    await follower.wrap('toys/tux', () => 10);
+    await time.advance(1);
 
-  it.each([
-    [3, true],
-    [25, false],
-  ])(
-    'is not used if the previous write was too slow (%i ms), so the leader is called twice (the write starts without waiting: %s)',
-    async (tookMs, isImmediate) => {
-      const { link, writer } = await afterOneChange({}, tookMs);
-      let hasWritten = false;
+    expect([await response, follower.get('toys/tux')]).toEqual([{ kind: 'done' }, undefined]);
+  });
 
-      const change = writer.mutate('toys/tux', () => (hasWritten = true));
+  it('is repeated by the leader if the writer crashes', async () => {
+    const { time, leader, reader } = await twoInstances();
+    await Promise.all([leader.instance.handleCall(1, { kind: 'hold-off', change, ms: 1 }), time.advance(10)]);
+    await reader.wrap('toys/tux', () => 10);
 
-      expect(hasWritten).toBe(isImmediate);
-      await change;
-      expect(link.calls).toEqual(['note', 'tell']);
-    },
-  );
+    await time.advance(3_000);
 
-  it.each([
-    [0, true, 'cache_change_unacknowledged'],
-    [600, true, 'cache_change_refused'],
-    [0, false, 'cache_change_refused'],
-  ])(
-    'does not let a write succeed without the leader: after %i ms without contact (fast path enabled: %s), the error code is %s',
-    async (ms, overlap, code) => {
-      const { time, link, begin } = await afterOneChange({ overlap });
-      link.failure = new Error('the cable is cut');
-      await time.advance(ms);
+    expect(reader.get('toys/tux')).toBeUndefined();
+  });
 
-      const change = caught(begin(2));
-      await time.advance(5_100);
+  it('delays an instance’s first lease, by at most 5 ms', async () => {
+    const link: Link = { alter: async (response) => ({ ...response, holdOffs: [{ ms: 60_000 }] }) };
+    const { time, writer } = await twoInstances({}, link, 4);
+    const early = writer.stats().leaseInForce;
 
-      expect(await change).toMatchObject({ code });
-    },
-  );
+    await time.advance(1);
 
-  it.each([
-    ['keeps running', 0, false, false, 12],
-    ['shuts down', 0, true, true, 12],
-    ['crashes', 0, false, true, undefined],
-    ['crashes a minute later', 61_000, false, true, 12],
-  ])(
-    "invalidates the key's whole collection only if the writer crashes soon after the write (the writer %s)",
-    async (_, ms, leaves, ends, held) => {
-      const { time, link, reader, follower, begin } = await afterOneChange();
-      await Promise.all([begin(2), time.advance(30 + ms)]);
-      for (const key of ['toys/tux', 'toys/owl']) await reader.wrap(key, () => 12);
-
-      if (leaves) await follower.instance.leave();
-      if (ends) link.failure = new Error('gone');
-      await time.advance(13_000);
-
-      expect([reader.get('toys/tux'), reader.get('toys/owl')]).toEqual([held, held]);
-    },
-  );
+    expect([early, writer.stats().leaseInForce]).toEqual([false, true]);
+  });
 });
 
 it('parseInstanceOptions throws one error that lists every invalid option', () => {
-  const options = { serve: 'false', overlap: 0, waitMs: 1, changeMs: 1, withoutLeader: 'hope' } as never;
+  const options = { serve: 'false', waitMs: 1, changeMs: 1, withoutLeader: 'hope' } as never;
 
-  expect(() => parseInstanceOptions(options)).toThrow(/serve[^]*overlap[^]*withoutLeader[^]*waitMs[^]*changeMs/);
+  expect(() => parseInstanceOptions(options)).toThrow(/serve[^]*withoutLeader[^]*waitMs[^]*changeMs/);
 });

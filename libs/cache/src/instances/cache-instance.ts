@@ -3,35 +3,27 @@ import type { LoggerService } from '@nestjs/common';
 import type { Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
 import { leaseInForce } from '../core/lease.js';
-import { noteChange } from '../core/recent-changes.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import type { ChangeCounts, InstanceStatus, OtherInstances } from '../serving/other-instances.js';
 import { ChangeReports } from './change-reports.js';
 import { Changes } from './changes.js';
-import { HoldOffs } from './hold-offs.js';
+import { handleEarlyInvalidation } from './early-invalidations.js';
 import { LeaderTakesNoPartError, type InstanceGroup } from './instance-group.js';
 import type { InstanceConfig } from './instance-options.js';
 import { LeaderCalls, retryPauseMs, type Outcome } from './leader-calls.js';
 import { LeadershipProof } from './leadership-proof.js';
 import { LeaseAuthority } from './lease-authority.js';
 import { LeaseHolder } from './lease-holder.js';
-import { heartbeatMs, leaseMs, type CallResponse, type Call, type PeerCall } from './messages.js';
-import { Overlaps } from './overlaps.js';
-import { Peers } from './peers.js';
-import { WriteIntents } from './write-intents.js';
+import { heartbeatMs, leaseMs, type CallResponse, type Call } from './messages.js';
 
 /**
  * The protocol state of one instance of the application. Every instance reads (`LeaseHolder`) and writes (`Changes`),
  * and grants leases while it is the leader (`LeaseAuthority`).
  */
 export class CacheInstance implements OtherInstances {
-  readonly holdOffs: HoldOffs;
   private readonly leader: LeaderCalls;
   private readonly holder: LeaseHolder;
   private readonly reports: ChangeReports;
-  private readonly intents: WriteIntents;
-  private readonly peers: Peers;
-  private readonly overlaps: Overlaps;
   private readonly changes: Changes;
   private authority: LeaseAuthority | undefined;
   private isRunning = false;
@@ -49,27 +41,14 @@ export class CacheInstance implements OtherInstances {
     private readonly leaderScheduler: Scheduler,
     private readonly logger?: LoggerService,
   ) {
-    let lastId = 0;
-    const nextId = (): string => `${store.instance}.${(lastId += 1)}`;
-    this.holdOffs = new HoldOffs(leaderScheduler, (key) => noteChange(store.state.changes, key));
     this.leader = new LeaderCalls(group, store.scheduler, (term, call) => this.handleCall(term, call));
-    // Writers send invalidations directly to each instance that publishes a URL. The leader publishes none, because
-    // every write calls the leader anyway.
-    const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
-    this.holder = new LeaseHolder(store, this.holdOffs, this.leader, config.serve, url);
+    this.holder = new LeaseHolder(store, this.leader, config.serve, leaderScheduler);
     this.reports = new ChangeReports(store, this.leader, config);
-    this.intents = new WriteIntents(store.scheduler, nextId, config.overlap);
-    this.peers = new Peers(group, store.scheduler);
-    this.overlaps = new Overlaps(store.scheduler, this.reports, this.intents, this.peers);
-    this.changes = new Changes(store, this.reports, this.overlaps, this.intents, nextId);
+    this.changes = new Changes(store, this.reports);
   }
 
   get counts(): ChangeCounts {
     return this.changes.counts;
-  }
-
-  get peerCount(): number {
-    return this.peers.sessions.length;
   }
 
   mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T> {
@@ -118,6 +97,8 @@ export class CacheInstance implements OtherInstances {
 
   /** Handles a call that is addressed to the leader of `term`. */
   handleCall(term: number, call: Call): Promise<CallResponse> {
+    if (call.kind === 'hold-off')
+      return handleEarlyInvalidation(call, this.leaderScheduler, (step) => this.handleCall(term, step));
     const leader = this.group.leader();
     if (leader?.isSelf !== true || leader.term !== term) return Promise.resolve({ kind: 'not-leader' });
     if (this.authority?.term !== term) {
@@ -125,10 +106,6 @@ export class CacheInstance implements OtherInstances {
       this.authority = new LeaseAuthority(term, proof, this.leaderScheduler, this.config.changeMs);
     }
     return this.authority.handle(call);
-  }
-
-  handlePeerCall(call: PeerCall): boolean {
-    return this.holder.dropForPeer(call);
   }
 
   /**
@@ -139,15 +116,9 @@ export class CacheInstance implements OtherInstances {
     const { scheduler } = this.store;
     const deadline = scheduler.now() + this.config.waitMs;
     const awaited = new Set(this.changes.open.map(({ id }) => id));
-    this.intents.isEnabled = false;
     await Promise.all([this.holder.leave(), this.sendPendingWithin(this.config.waitMs)]);
     while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
       await this.leader.pause(retryPauseMs);
-    // Report the writes that have ended. Otherwise the leader would treat this instance's silence as a crash, and
-    // invalidate the keys of all writes that this instance has registered.
-    const updates = this.overlaps.updates(this.changes.open);
-    if (updates.ended?.length)
-      await this.leader.send({ kind: 'heartbeat', holder: undefined, ...updates }, heartbeatMs);
   }
 
   stop(): void {
@@ -171,10 +142,7 @@ export class CacheInstance implements OtherInstances {
     const { scheduler, counters } = this.store;
     while (this.isRunning) {
       const sentAt = scheduler.now();
-      const updates = this.overlaps.updates(this.changes.open);
-      const outcome = await this.holder.renew(updates);
-      if (outcome.kind === 'known') this.overlaps.heartbeatAcknowledged(updates, sentAt, outcome.peers);
-      if (outcome.kind === 'done') this.overlaps.heartbeatAcknowledged(updates, sentAt);
+      const outcome = await this.holder.renew(this.changes.open);
       if (outcome.kind === 'no-response') {
         counters.heartbeatsFailed += 1;
         // Reconnect, because the connection may be dead, or may have reached another cluster worker that listens on the
@@ -186,7 +154,6 @@ export class CacheInstance implements OtherInstances {
       const pauseMs = this.isSteady(outcome) ? Math.max(1, sentAt + heartbeatMs - scheduler.now()) : retryPauseMs;
       if (outcome.kind !== 'granted' && this.isRunning) await this.leader.pause(pauseMs);
     }
-    this.peers.follow([]);
   }
 
   /**

@@ -28,36 +28,14 @@ export class ChangeReports {
     return [...new Set([...this.pending, ...(this.sending?.keys ?? [])])];
   }
 
-  get reachesLeader(): boolean {
-    return this.leader.outage === undefined;
-  }
-
-  /**
-   * Reports a running write to the leader, without retrying. Resolves with true if the leader recorded the write. If
-   * `ms` is given, true also means that every other lease holder has suspended caching of the keys for that long,
-   * except for `peers`, which the caller notifies directly.
-   */
-  async sendAhead(change: OpenChange, ms: number | undefined, peers: readonly string[]): Promise<boolean> {
-    const session = sessionOf(this.store.state.lease);
-    const call: Call = ms === undefined ? { kind: 'note', change } : { kind: 'hold-off', change, ms, session, peers };
-    return (await this.leader.send(call, this.config.waitMs)).kind === 'done';
-  }
-
   note(change: OpenChange): Promise<Failure> {
     return this.sendWithRetries({ kind: 'note', change });
   }
 
-  /**
-   * Invalidates the keys on the other instances, through the leader. Call it after this cache has removed the keys. The
-   * leader skips `peers`, which the caller must notify itself.
-   */
-  async invalidate(
-    keys: readonly CacheKey[],
-    ended: readonly string[],
-    peers: readonly string[] = [],
-  ): Promise<Failure> {
+  /** Invalidates the keys on the other instances, through the leader. Call it after this cache has removed the keys. */
+  async invalidate(keys: readonly CacheKey[], ended: readonly string[]): Promise<Failure> {
     const session = sessionOf(this.store.state.lease);
-    const failure = await this.sendWithRetries({ kind: 'tell', keys, ended, session, peers });
+    const failure = await this.sendWithRetries({ kind: 'tell', keys, ended, session });
     if (failure !== undefined) this.addPending(keys);
     return failure;
   }

@@ -7,8 +7,6 @@ import { ChangeRefusedError, ChangeUnacknowledgedError, WriteLimitError } from '
 import type { ChangeReports, Failure } from './change-reports.js';
 import { dropKey } from './drop-key.js';
 import { bounded, type OpenChange } from './messages.js';
-import type { Overlap, Overlaps } from './overlaps.js';
-import type { WriteIntents } from './write-intents.js';
 
 /** The maximum number of keys in an instance's unfinished writes. Every heartbeat to the leader lists them all. */
 const openKeysMax = 10_000;
@@ -20,7 +18,6 @@ interface Change {
   readonly innerIds: string[];
   readonly outer: Change | undefined;
   isRunning: boolean;
-  overlap?: Overlap | undefined;
 }
 
 /**
@@ -32,13 +29,11 @@ export class Changes {
   private readonly unconfirmed = new Set<Change>();
   private readonly context = new AsyncLocalStorage<Change>();
   private openKeys = 0;
+  private lastId = 0;
 
   constructor(
     private readonly store: CacheStore,
     private readonly reports: ChangeReports,
-    private readonly overlaps: Overlaps,
-    private readonly intents: WriteIntents,
-    private readonly nextId: () => string,
   ) {}
 
   get open(): readonly OpenChange[] {
@@ -48,11 +43,8 @@ export class Changes {
   async mutate<T>(keys: readonly CacheKey[], write: () => T | Promise<T>): Promise<T> {
     const change = this.begin(bounded(keys));
     try {
-      if (change.outer === undefined) change.overlap = this.overlaps.begin(change);
-      if (change.overlap === undefined) {
-        const failure = await this.reports.note({ id: change.id, keys: this.keysOfWrite(change) });
-        if (failure !== undefined && !this.reports.tolerates(failure)) throw this.rejection(keys, failure);
-      }
+      const failure = await this.reports.note({ id: change.id, keys: this.keysOfWrite(change) });
+      if (failure !== undefined && !this.reports.tolerates(failure)) throw this.rejection(keys, failure);
       return await this.run(change, write);
     } finally {
       this.unconfirmed.delete(change);
@@ -84,7 +76,7 @@ export class Changes {
           `writes to ${this.openKeys} keys are already in flight, and the limit is ${openKeysMax} keys`,
         ),
       );
-    const id = this.nextId();
+    const id = `${this.store.instance}.${(this.lastId += 1)}`;
     const change = { id, keys, innerIds: [], outer: running(this.context.getStore()), isRunning: true };
     this.unconfirmed.add(change);
     this.openKeys += keys.length;
@@ -103,9 +95,6 @@ export class Changes {
   }
 
   private async run<T>(change: Change, write: () => T | Promise<T>): Promise<T> {
-    const { scheduler } = this.store;
-    const { keys } = change;
-    const beganAt = scheduler.now();
     let result: T;
     try {
       result = await this.context.run(change, async () => await write());
@@ -115,7 +104,6 @@ export class Changes {
       await this.end(change, []);
       throw error;
     }
-    if (change.outer === undefined) this.intents.wrote(keys, scheduler.now() - beganAt);
     this.requireConfirmed(await this.end(change, [change.id, ...change.innerIds]), change.keys, result);
     return result;
   }
@@ -133,8 +121,7 @@ export class Changes {
       // An error would roll the enclosing transaction back. The enclosing write reports a failure when it ends.
       return running(outer) === undefined ? failure : undefined;
     }
-    const { overlap, keys } = change;
-    const failure = await (overlap ? this.overlaps.end(overlap, keys, ended) : this.reports.invalidate(keys, ended));
+    const failure = await this.reports.invalidate(change.keys, ended);
     this.counts[failure === undefined ? 'acknowledged' : 'unacknowledged'] += 1;
     return failure;
   }

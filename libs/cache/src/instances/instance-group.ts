@@ -1,4 +1,4 @@
-import type { CallResponse, Call, PeerCall } from './messages.js';
+import type { CallResponse, Call } from './messages.js';
 
 /** The leader election and the transport that application instances need to keep their caches coherent. */
 export interface InstanceGroup {
@@ -10,24 +10,8 @@ export interface InstanceGroup {
   call(term: number, call: Call): Promise<CallResponse>;
   /** Closes the connection to the leader, so that the next call opens a new one. */
   hangUp(): void;
-  /**
-   * Returns the URL at which other instances can `connect` to this one. If a group does not implement `url` and
-   * `connect`, all invalidations go through the leader.
-   */
-  url?(): string | undefined;
-  connect?(url: string): PeerConnection;
   /** Describes the delay of the server on which the election runs, with the measured time, while that server is slow. */
   slowness?(): string | undefined;
-}
-
-/** A connection to whichever process listens at an address. */
-export interface PeerConnection {
-  /**
-   * Sends a call to the peer. `onResponse` receives the result of the peer's `handlePeerCall`, or false if the call failed.
-   * It may never be called.
-   */
-  call(call: PeerCall, onResponse: (isDone: boolean) => void): void;
-  close(): void;
 }
 
 /**

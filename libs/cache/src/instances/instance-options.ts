@@ -24,15 +24,6 @@ export interface InstanceOptions {
    */
   readonly withoutLeader?: 'refuse' | 'proceed';
   /**
-   * Whether a write may start before the leader has confirmed which keys it changes. This applies only if each of its
-   * collections recently had a write of less than 25 ms on this instance, and the leader responded to the last
-   * heartbeat. With `false`, every write waits for the leader before it runs. The default is `true`.
-   *
-   * An instance may need 0.6 s to notice that it has lost the leader. In that time, such a write runs and fails with
-   * 504. Set `false` if it should fail with 503 before it runs. Instances then connect only to the leader.
-   */
-  readonly overlap?: boolean;
-  /**
    * How long a write waits for the leader to respond. The limit applies both before the write runs and when its
    * invalidation is sent afterwards. The range is 3,000 to 600,000, and the default is 5,000.
    *
@@ -61,12 +52,10 @@ export type InstanceConfig = Required<Omit<InstanceOptions, 'group'>>;
  */
 export function parseInstanceOptions(options: InstanceOptions): InstanceConfig {
   const check = new OptionChecks();
-  const { serve = true, overlap = true } = options;
-  for (const [name, value] of Object.entries({ serve, overlap }))
-    check.must(typeof value === 'boolean', `${name} must be true or false, got ${JSON.stringify(value)}`);
+  const { serve = true } = options;
+  check.must(typeof serve === 'boolean', `serve must be true or false, got ${JSON.stringify(serve)}`);
   const config: InstanceConfig = {
     serve,
-    overlap,
     withoutLeader: check.oneOf('withoutLeader', options.withoutLeader, ['refuse', 'proceed'], 'refuse'),
     waitMs: check.integer('waitMs', options.waitMs, { min: 3_000, max: 600_000, fallback: 5_000 }),
     changeMs: check.integer('changeMs', options.changeMs, { min: leaseMs, max: 600_000, fallback: 10_000 }),

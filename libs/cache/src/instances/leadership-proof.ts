@@ -8,7 +8,7 @@ export const quietMs = 500;
 
 /**
  * How long a successful leadership check can be reused. It is shorter than a new leader's wait before granting leases
- * (`quietMs`), to leave room for clock drift and for a write's no-caching period (`holdOffMsMax`).
+ * (`quietMs`), to leave room for clock drift.
  */
 const proofLastsMs = quietMs - 50;
 

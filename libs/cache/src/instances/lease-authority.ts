@@ -15,17 +15,8 @@ import {
   unsubscribe,
 } from '../core/subscriber-ledger.js';
 import { everything } from '../serving/group-keys.js';
-import { HoldOffs } from './hold-offs.js';
 import { quietMs, type LeadershipProof } from './leadership-proof.js';
-import {
-  bounded,
-  heartbeatMs,
-  holdersWithPeersMax,
-  leaseMs,
-  type CallResponse,
-  type Call,
-  type Peer,
-} from './messages.js';
+import { bounded, heartbeatMs, leaseMs, type CallResponse, type Call } from './messages.js';
 import { NotedChanges } from './noted-changes.js';
 
 type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;
@@ -42,7 +33,6 @@ const notLeader: CallResponse = { kind: 'not-leader' };
 export class LeaseAuthority {
   private readonly ledger: SubscriberLedger;
   private readonly noted: NotedChanges;
-  private readonly holdOffs: HoldOffs;
   private readonly grantsFrom: number;
   /**
    * The time at which this leader empties all caches once. It does not know the keys of writes that were in flight
@@ -67,10 +57,9 @@ export class LeaseAuthority {
     this.grantsFrom = electedAt + quietMs;
     this.flushAllAt = isFirst ? Infinity : this.grantsFrom + changeMs;
     this.noted = new NotedChanges(changeMs);
-    this.holdOffs = new HoldOffs(scheduler);
   }
 
-  handle(call: Call): Promise<CallResponse> {
+  handle(call: Exclude<Call, CallOf<'hold-off'>>): Promise<CallResponse> {
     switch (call.kind) {
       case 'register':
         return Promise.resolve(this.register(call));
@@ -85,8 +74,6 @@ export class LeaseAuthority {
       case 'note':
         this.noted.record(call.change, this.scheduler.now());
         return this.proof.ageMs().then((ageMs) => (ageMs === undefined ? notLeader : done));
-      case 'hold-off':
-        return this.holdOff(call);
       case 'tell':
         return this.confirm(call);
       default:
@@ -104,8 +91,8 @@ export class LeaseAuthority {
     }
   }
 
-  private register({ session: name, url = '' }: CallOf<'register'>): CallResponse {
-    const facts = { id: name, session: parseSession(name) as Session, callbackUrl: url, capability: undefined };
+  private register({ session: name }: CallOf<'register'>): CallResponse {
+    const facts = { id: name, session: parseSession(name) as Session, callbackUrl: '', capability: undefined };
     const decision = subscribe(this.ledger, facts, this.scheduler.now());
     this.settle();
     return decision.kind === 'granted' ? decision : { kind: 'void' };
@@ -128,22 +115,7 @@ export class LeaseAuthority {
     // Subtract the time since this leader began its last leadership check. A new leader may have been elected right
     // after that moment, and it waits only one lease duration for old leases to expire.
     const grantedMs = Math.max(0, decision.leaseMs - proofAgeMs);
-    return {
-      kind: 'known',
-      leaseMs: grantedMs,
-      invalidations: allPendingOf(this.ledger.sessions.get(holder.session)),
-      holdOffs: this.holdOffs.remaining(),
-      peers: this.peersOf(holder.session, now),
-    };
-  }
-
-  private peersOf(caller: string, now: number): readonly Peer[] {
-    const holders = [...this.ledger.sessions.values()].filter(({ leaseEndsAt }) => now < leaseEndsAt);
-    if (holders.length > holdersWithPeersMax) return [];
-    const peers = holders.map(({ name, facts }) => ({ session: name, url: facts.callbackUrl }));
-    // Omit instances that share a URL, because a caller cannot choose among the workers behind one port.
-    const isOwnUrl = (url: string) => url !== '' && peers.filter((peer) => peer.url === url).length === 1;
-    return peers.filter(({ session, url }) => session !== caller && isOwnUrl(url));
+    return { kind: 'known', leaseMs: grantedMs, invalidations: allPendingOf(this.ledger.sessions.get(holder.session)) };
   }
 
   /**
@@ -168,23 +140,15 @@ export class LeaseAuthority {
     });
   }
 
-  private holdOff({ change, ms, session, peers = [] }: CallOf<'hold-off'>): Promise<CallResponse> {
-    const now = this.scheduler.now();
-    this.noted.record(change, now);
-    for (const key of change.keys) this.holdOffs.add({ key, ms });
-    return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session, peers });
-  }
-
-  private async confirm({ keys, ended, session, peers = [] }: CallOf<'tell'>): Promise<CallResponse> {
-    const except = session === undefined ? peers : [session, ...peers];
+  private async confirm({ keys, ended, session }: CallOf<'tell'>): Promise<CallResponse> {
     const proven = this.proof.ageMs();
-    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, except));
+    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, session));
     if ((await proven) === undefined) return notLeader;
     for (const id of ended) this.noted.ended(id);
     return response;
   }
 
-  private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[]): void {
+  private announce(keys: readonly CacheKey[], reply?: Reply, except?: string): void {
     const sequence = this.ledger.sequence + 1;
     if (reply !== undefined) this.confirmations.set(sequence, reply);
     announce(this.ledger, { mutation: sequence, sequence, keys, awaited: true, except }, this.scheduler.now());
@@ -205,15 +169,9 @@ export class LeaseAuthority {
       const session = ledger.sessions.get(name);
       if (session?.pending.size === 0) continue;
       this.polls.delete(name);
-      reply(session ? this.pollResponseOf(session) : { kind: 'void' });
+      reply(session ? { kind: 'known', leaseMs: 0, invalidations: allPendingOf(session) } : { kind: 'void' });
     }
     this.settleAgainAt(nextLedgerDeadline(ledger));
-  }
-
-  private pollResponseOf(session: SubscribedSession): CallResponse {
-    const invalidations = allPendingOf(session);
-    const holdOffs = this.holdOffs.remaining(invalidations.map(({ key }) => key));
-    return { kind: 'known', leaseMs: 0, invalidations, holdOffs };
   }
 
   private settleAgainAt(at: number): void {

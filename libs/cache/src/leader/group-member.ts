@@ -10,7 +10,7 @@ import { CacheOptionsError } from '../calls/options-error.js';
 import { systemScheduler } from '../calls/scheduler.js';
 import { invariant } from '../core/invariant.js';
 import { CacheInstance } from '../instances/cache-instance.js';
-import type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';
+import type { InstanceGroup } from '../instances/instance-group.js';
 import type { InstanceConfig } from '../instances/instance-options.js';
 import type { CallResponse, Call } from '../instances/messages.js';
 import type { CacheStore } from '../serving/cache-store.js';
@@ -78,15 +78,6 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
 
   hangUp(): void {
     this.joined?.streams.hangUp();
-  }
-
-  url(): string | undefined {
-    return this.joined?.group.config.self.url;
-  }
-
-  connect(url: string): PeerConnection {
-    invariant(this.joined !== undefined, 'only a group member can connect to peers');
-    return this.joined.streams.connectToPeer(url);
   }
 
   slowness(): string | undefined {

@@ -5,12 +5,10 @@ import type { HostedCall, StreamService } from '@quorumkit/leader/internal';
 
 import { CacheOptionsError } from '../calls/options-error.js';
 import type { CacheInstance } from '../instances/cache-instance.js';
-import type { PeerConnection } from '../instances/instance-group.js';
-import { isCall, isPeerCall, type CallResponse, type Call } from '../instances/messages.js';
+import { isCall, type CallResponse, type Call } from '../instances/messages.js';
 import { LeaderConnection, type Lane } from './leader-connection.js';
-import { OutgoingStream, type OutgoingStreamOptions } from './outgoing-stream.js';
 
-type CallReceiver = Pick<CacheInstance, 'handleCall' | 'handlePeerCall'>;
+type CallReceiver = Pick<CacheInstance, 'handleCall'>;
 
 /**
  * The host name in the stream's handshake. It is a constant, because any process behind an address may accept the
@@ -23,7 +21,6 @@ const callBytesMax = 64 * 1024 * 1024;
  * polls that fetch invalidations must still get through while all of those writes are waiting.
  */
 const callsMax = 65_536;
-const nothing = Buffer.alloc(0);
 
 /** Carries calls between instances as JSON, authenticated with the group's secret. */
 export class InstanceStreams {
@@ -74,19 +71,6 @@ export class InstanceStreams {
     this.leader = undefined;
   }
 
-  connectToPeer(url: string): PeerConnection {
-    const stream: OutgoingStream = new OutgoingStream({ ...this.streamTo(url), onClosed: () => stream.close() });
-    return {
-      call: (call, onResponse) =>
-        stream.call(
-          encode({ call }),
-          () => onResponse(true),
-          () => onResponse(false),
-        ),
-      close: () => stream.close(),
-    };
-  }
-
   private serve(
     body: Buffer,
     instance: CallReceiver,
@@ -94,8 +78,6 @@ export class InstanceStreams {
     fail: (error: unknown) => void,
   ): void {
     const { to, term, call } = decode<Record<string, unknown>>(body);
-    if (isPeerCall(call))
-      return instance.handlePeerCall(call) ? reply(nothing) : fail('another process has this address');
     if (typeof term !== 'number' || !isCall(call)) throw new TypeError('the call is not understood');
     // A caller on another machine cannot choose among the processes that share the leader's port, so a process that has
     // a local socket to the leader forwards the call.
@@ -110,19 +92,17 @@ export class InstanceStreams {
     readonly url: string;
     readonly term: number;
   }): LeaderConnection {
-    const { groups, group, path } = this;
+    const { groups, group, path, secret, purpose } = this;
     return new LeaderConnection({
-      ...this.streamTo(leader.url),
+      url: leader.url,
+      path,
+      secret,
+      parties: { purpose, host, caller: 'instance' },
       term: leader.term,
       socket: () => group.leaderSocket(),
       postCaller: (socketPath) => groups.memberStreams.callerOf(group, path, { ...leader, socketPath }),
       onBroken: () => this.hangUp(),
     });
-  }
-
-  private streamTo(url: string): OutgoingStreamOptions {
-    const { path, secret, purpose } = this;
-    return { url, path, secret, parties: { purpose, host, caller: 'instance' } };
   }
 }
 

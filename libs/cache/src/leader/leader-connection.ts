@@ -16,7 +16,7 @@ export type Lane = 'lease' | 'writes';
 /** How many ms calls wait for the HTTP upgrade before they use POST. A proxy may never respond to an upgrade. */
 const streamWaitMs = 250;
 
-export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'socketPath' | 'onClosed'> {
+export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'socketPath'> {
   readonly term: number;
   /** Returns the path of the leader's Unix socket, if the leader shares this process's port (cluster workers). */
   socket(): Promise<string | undefined>;

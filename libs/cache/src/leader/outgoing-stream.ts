@@ -1,13 +1,10 @@
 import { StreamCaller, type StreamCallerOptions, type StreamReply } from '@quorumkit/leader/internal';
 
-export interface OutgoingStreamOptions extends Pick<
-  StreamCallerOptions,
-  'path' | 'secret' | 'parties' | 'socketPath' | 'onClosed'
-> {
+export interface OutgoingStreamOptions extends Pick<StreamCallerOptions, 'path' | 'secret' | 'parties' | 'socketPath'> {
   readonly url: string;
 }
 
-/** A persistent connection (an HTTP upgrade) that carries calls to another instance of the application. */
+/** A persistent connection (an HTTP upgrade) that carries calls to the leader. */
 export class OutgoingStream {
   /** The outcome of the first attempt to open the stream: undefined on success, or else the reason for the failure. */
   readonly opened: ReturnType<StreamCaller['open']>;
@@ -35,21 +32,13 @@ export class OutgoingStream {
     return this.caller.isReady;
   }
 
-  /**
-   * Sends a call, after waiting for the first attempt to open the stream. A response other than `ok` counts as a
-   * failure.
-   */
+  /** Sends a call, which requires `isReady`. A response other than `ok` counts as a failure. */
   call(body: Uint8Array, onResponse: (body: Buffer) => void, failed: StreamReply['failed']): void {
     const fail = (why: string): void => failed(new Error(`a call to the instance at ${this.url} failed: ${why}`));
-    const send = (): void => {
-      if (!this.isReady) return fail('the stream is closed or full');
-      this.caller.call('', body, {
-        answered: (head, bytes) => (head === 'ok' ? onResponse(bytes) : fail(bytes.toString())),
-        failed: ({ message }) => fail(message),
-      });
-    };
-    if (this.isReady) send();
-    else void this.opened.then(send);
+    this.caller.call('', body, {
+      answered: (head, bytes) => (head === 'ok' ? onResponse(bytes) : fail(bytes.toString())),
+      failed: ({ message }) => fail(message),
+    });
   }
 
   close(): void {

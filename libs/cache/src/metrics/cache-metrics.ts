@@ -119,11 +119,6 @@ export class CacheMetrics extends MetricGroup {
       'state',
       () => currentAmong(instanceStates, instances.status().state),
     );
-    this.add(
-      'cache_instance_peers',
-      'Instances that this instance notifies of its short writes directly instead of through the leader',
-      () => instances.peerCount,
-    );
     this.addByLabel(
       'cache_changes_total',
       'Writes on this instance, by whether the leader confirmed them',

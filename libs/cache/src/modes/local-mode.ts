@@ -4,11 +4,9 @@ import { ownVersion } from './own-data.js';
 /** A single process that makes every write itself. Each other mode is defined by how it differs from this one. */
 export const localMode: CacheMode = {
   learnsOfWritesLate: false,
-  beforeArrival: () => undefined,
   read: (request, reader) => reader.respond(request),
   needsConfirmation: () => false,
   isPaused: () => false,
-  isHeldOff: () => false,
   checkHit: () => undefined,
   hit: () => undefined,
 

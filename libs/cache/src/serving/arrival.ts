@@ -18,7 +18,6 @@ type Stamped = { [stamp]?: Stamp };
 
 /** Advances the logical clock that orders loads and invalidations, and returns the start time for a new load. */
 export function arrive(runtime: CacheRuntime): number {
-  runtime.mode.beforeArrival();
   return nextTick(runtime.state.changes);
 }
 

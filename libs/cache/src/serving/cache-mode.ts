@@ -21,16 +21,12 @@ export interface CacheMode extends ReadRules, LoadRules, WriteRules {
 interface ReadRules {
   /** Whether a write can be complete before the cache knows of it, so that a hit has to wait for `confirm`. */
   readonly learnsOfWritesLate: boolean;
-  /** Runs before the logical clock gives a request its arrival time. */
-  beforeArrival(): void;
   /** Passes a request to the reader, as soon as the cache reflects the writes that the request must see. */
   read(request: ReadRequest, reader: Reader): Served | Promise<Served>;
   /** Whether the entry must be withheld from a caller that cannot wait. */
   needsConfirmation(entry: Entry<Payload>): boolean;
   /** Whether the route's requests currently bypass the cache. */
   isPaused(route: RouteOptions): boolean;
-  /** Whether another process is writing the key, so that it is neither served nor stored. */
-  isHeldOff(key: CacheKey): boolean;
   /** Serves a hit that must be compared with a fresh load. Returns undefined for an ordinary hit. */
   checkHit(hit: HitDecision, request: ReadRequest, now: number, reader: Reader): Promise<Served> | undefined;
   /** Records that the entry has saved a load. */

@@ -189,7 +189,6 @@ export interface KeepingOptions {
    * - `cache_instance_state{state}`: 1 for the current state of this instance, which is `serving`, `tells_only` (sends
    *   invalidations but does not cache), `no_leader`, `leader_unreachable`, `awaiting_lease` or `stopped`.
    * - `cache_changes_total{outcome}`: calls of `mutate`. The outcome is `acknowledged`, `refused` or `unacknowledged`.
-   * - `cache_instance_peers`: the number of instances that this one notifies directly.
    */
   readonly metrics?: MetricsRegistry | false;
 }

@@ -3,10 +3,6 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { systemScheduler } from '../calls/scheduler.js';
 import { cacheGroup, type CacheKey } from '../core/cache-key.js';
 import { noLease } from '../core/lease.js';
-import { HoldOffs } from '../instances/hold-offs.js';
-import { noteChange } from '../core/recent-changes.js';
-import { instancesMode } from '../modes/instances-mode.js';
-import { leaseToItself } from '../modes/own-data.js';
 import { chooseMode } from '../module/choose-mode.js';
 import { createGate } from '../testing/gate.js';
 import { Prng } from '../testing/prng.js';
@@ -15,7 +11,6 @@ import type { KeepingOptions } from './cache-options.js';
 import { createRuntime } from './cache-runtime.js';
 import { createStore } from './cache-store.js';
 import { CoherentCache } from './coherent-cache.service.js';
-import type { OtherInstances } from './other-instances.js';
 import { parseCacheOptions } from './parse-cache-options.js';
 
 function ownCache(options: KeepingOptions = {}): CoherentCache {
@@ -95,24 +90,6 @@ describe('a load started by wrap()', () => {
     await Promise.all([first, second]);
 
     expect([load.mock.calls.length, cache.get('reports/daily')]).toEqual([1, 'report']);
-  });
-
-  it('is not cached if its request arrived during another instance’s write of the key, even if that write has since ended', async () => {
-    const store = createStore(parseCacheOptions({ instances: 'one', metrics: false }), systemScheduler);
-    leaseToItself(store);
-    const clock = { time: 0, now: () => clock.time };
-    const holdOffs = new HoldOffs(clock, (key) => noteChange(store.state.changes, key));
-    const runtime = createRuntime(store, { mode: instancesMode({ holdOffs } as unknown as OtherInstances) });
-    const cache = new CoherentCache(runtime);
-    holdOffs.add({ key: 'toys/tux', ms: 5 });
-    const during = arrive(runtime);
-    clock.time = 6;
-    const after = arrive(runtime);
-
-    await cache.wrap('toys/tux', () => 'read before the commit', { since: during });
-    await cache.wrap('toys/tux', () => 'read after it', { since: after });
-
-    expect(cache.get('toys/tux')).toBe('read after it');
   });
 
   it('is not joined by later callers while the cache has no lease; those callers share a second load, which runs the last caller’s loader', async () => {

@@ -1,6 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
-import { beginRead, recordChange } from '../core/key-history.js';
+import { beginRead } from '../core/key-history.js';
 import { baseTargetOf } from '../core/key-spelling.js';
 import type { Sources } from '../core/sources.js';
 import type { CacheRuntime } from './cache-runtime.js';
@@ -20,8 +20,6 @@ export function beginNestedRead(runtime: CacheRuntime, key: CacheKey): EndRead |
   const load = currentLoadFor(runtime);
   const readAt = beginRead(runtime.state);
   add(load, baseTargetOf(key), readAt);
-  // The write has sent its only invalidation already, but may commit after this read.
-  if (runtime.mode.isHeldOff(key)) recordChange(runtime.state, key);
   return (entry) => {
     if (entry === undefined) return;
     innermost.read(runtime, entry);

@@ -23,12 +23,6 @@ export type ChangeCounts = Record<'acknowledged' | 'refused' | 'unacknowledged',
 /** The cache's interface to the caches of the application's other instances. */
 export interface OtherInstances {
   readonly counts: Readonly<ChangeCounts>;
-  readonly peerCount: number;
-  /**
-   * Reports whether another instance is currently writing a key. During that time, a loaded value of the key is not
-   * cached, and a new request does not share a load that is already running.
-   */
-  readonly holdOffs: { covers(key: CacheKey): boolean; prune(): void };
   mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T>;
   /** Starts to notify the other instances of a key that this cache has just invalidated. */
   dropped(key: CacheKey): void;

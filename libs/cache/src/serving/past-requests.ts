@@ -21,7 +21,6 @@ const outcomeReasons = {
     because: 'Another request was already loading the key, and this request waited for that load.',
   },
   overtaken: { outcome: 'miss', because: 'The key was invalidated while loading, so the result was not cached.' },
-  changing: { outcome: 'miss', because: 'Another instance was writing to the key, so the result was not cached.' },
   write: { outcome: 'bypass', because: 'The key was read inside a write, which may not have been committed yet.' },
   database: { outcome: 'bypass', because: 'The change log of the database could not be read.' },
   uncacheable: { outcome: 'bypass', because: 'The result depends on data whose changes the cache cannot follow.' },
@@ -64,7 +63,7 @@ export interface PastOutcome {
    * A short identifier of the reason. Each outcome has its own reasons:
    *
    * - `hit`: `fresh`, `absent`, `stale`, `stale-on-error`.
-   * - `miss`: `not-held`, `outlived`, `below-minimum`, `joined`, `overtaken`, `changing`.
+   * - `miss`: `not-held`, `outlived`, `below-minimum`, `joined`, `overtaken`.
    * - `bypass`: `write`, `database`, `uncacheable`, `paused`, `no-lease`, `method`, `authorization`, `cookie`,
    *   `authenticated`, `for-one`, `user`, `request-body`, `inputs`, `arguments`.
    * - `error`: `overloaded`, `failed`.

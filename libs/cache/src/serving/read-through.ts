@@ -7,7 +7,6 @@ import {
   isInChangedGroup,
   joinSuffices,
   loadAlone,
-  passThrough,
   serve,
   serveOnError,
   setAside,
@@ -244,7 +243,6 @@ export class ReadThrough implements Reader {
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
     if (request.staleJoins >= staleJoinsMax)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
-    if (mode.isHeldOff(key)) return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
     const arrival = { since, groups: () => groupKeys(key, terms.groups) };
     const decision = serve(state, key, now, terms.minimum, arrival);
     return { decision, detail: decision.kind === 'pass' && leaseInForce(state.lease, now) ? 'overtaken' : 'lease' };

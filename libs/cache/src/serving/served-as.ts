@@ -1,8 +1,7 @@
 import type { MissReason, StoreVerdict } from '../core/coherent-cache.js';
 
 /** Why a load was not an ordinary miss. */
-export type ForwardDetail =
-  'lease' | 'changing' | 'overtaken' | 'write' | 'database' | 'uncacheable' | 'paused' | undefined;
+export type ForwardDetail = 'lease' | 'overtaken' | 'write' | 'database' | 'uncacheable' | 'paused' | undefined;
 
 export type ServedAs =
   /**

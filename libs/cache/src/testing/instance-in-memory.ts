@@ -10,7 +10,7 @@ import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
 export interface InstanceInMemory {
   readonly cache: CoherentCache;
-  readonly instance: Pick<CacheInstance, 'handleCall' | 'handlePeerCall' | 'leaderChanged' | 'leave' | 'stop'>;
+  readonly instance: Pick<CacheInstance, 'handleCall' | 'leaderChanged' | 'leave' | 'stop'>;
 }
 
 /**

@@ -31,9 +31,9 @@ class ToysController {
 
 /** Runs the price service with the settings from `PriceFleet`. */
 export async function servePrices(): Promise<void> {
-  const { ENGINE, OVERLAP, LOG_URL = '', DATABASE_URL = '', PORT = '' } = process.env;
+  const { ENGINE, LOG_URL = '', DATABASE_URL = '', PORT = '' } = process.env;
   const group = LOG_URL === '' ? {} : { engine: ENGINE === 'etcd' ? etcd(LOG_URL) : postgres(LOG_URL) };
-  const instances = acrossInstances({ overlap: OVERLAP !== 'false' });
+  const instances = acrossInstances();
 
   @Module({
     imports:

@@ -1,9 +1,4 @@
-import {
-  createInstanceInMemory,
-  type InstanceGroup,
-  type InstanceInMemory,
-  type PeerConnection,
-} from '@quorumkit/cache/internal/testing';
+import { createInstanceInMemory, type InstanceGroup, type InstanceInMemory } from '@quorumkit/cache/internal/testing';
 import type { VirtualProcess } from '../world/virtual-process.js';
 import type { World } from '../world/world.js';
 import { changeMs, type InstancesPlan, type Slowness } from './plan.js';
@@ -12,13 +7,6 @@ interface Leadership {
   readonly term: number;
   readonly member: Member;
   readonly incarnation: number;
-}
-
-interface Route {
-  readonly from: Member;
-  readonly incarnation: number;
-  readonly to: Member;
-  readonly call: string;
 }
 
 export type Application = InstanceInMemory;
@@ -53,7 +41,7 @@ export class Fleet {
 
   constructor(
     readonly world: World,
-    private readonly plan: Pick<InstancesPlan, 'instances' | 'sharesAddress'>,
+    plan: Pick<InstancesPlan, 'instances'>,
     private readonly releases: readonly Release[] = [],
   ) {
     this.members = plan.instances.map((role, at) => {
@@ -145,56 +133,34 @@ export class Fleet {
         if (leadership?.member !== member) throw new Error('another instance leads');
         return leadership.term;
       },
-      call: (term, call) =>
-        this.exchange(
-          { from: member, incarnation, to: (member.follows as Leadership).member, call: call.kind },
-          (instance) => instance.handleCall(term, call),
-          ({ kind }) => `${kind} in term ${term}`,
-        ),
+      call: (term, call) => this.callLeader(member, incarnation, term, call),
       hangUp: () => undefined,
-      url: () => this.urlOf(member),
-      connect: (url) => this.connect(member, incarnation, url),
-    };
-  }
-
-  private urlOf(member: Member): string {
-    return this.plan.sharesAddress === true && this.members.indexOf(member) % 2 === 0 ? 'shared' : member.process.name;
-  }
-
-  /** Connects to `url`. If several processes share it, as cluster workers do, each call reaches a random one. */
-  private connect(from: Member, incarnation: number, url: string): PeerConnection {
-    return {
-      call: (call, onResponse) => {
-        const to = this.world.prng.pick(this.members.filter((other) => this.urlOf(other) === url));
-        const route = { from, incarnation, to, call: call.kind };
-        const describe = (isDone: boolean) => (isDone ? 'done' : 'not for this process');
-        void this.exchange(route, (instance) => instance.handlePeerCall(call), describe).then(onResponse);
-      },
-      close: () => undefined,
     };
   }
 
   /** Simulates a request and its response. Never settles if either is lost. */
-  private async exchange<Answer>(
-    { from, incarnation, to, call }: Route,
-    serve: (instance: InstanceInMemory['instance']) => Answer | Promise<Answer>,
-    describe: (response: Answer) => string,
-  ): Promise<Answer> {
+  private async callLeader(
+    from: Member,
+    incarnation: number,
+    ...[term, call]: Parameters<InstanceGroup['call']>
+  ): ReturnType<InstanceGroup['call']> {
+    const to = (from.follows as Leadership).member;
     const lost = new Promise<never>(() => undefined);
     const isLost = () =>
       from.process.incarnation !== incarnation ||
       this.world.now < Math.max(from.cutUntil, to.cutUntil, from.severedUntil.get(to) ?? 0);
-    const called = this.record(from, to, call);
+    const called = this.record(from, to, call.kind);
     const oneWayMs = (this.slowness?.roundTripMs ?? 0) / 2;
     await this.hop(to, oneWayMs);
     if (isLost() || to.running === undefined) return lost;
     called?.();
-    const response = await serve(to.running.instance);
-    const onResponse = this.record(to, from, call, describe(response));
+    const response = await to.running.instance.handleCall(term, call);
+    const description = `${response.kind} in term ${term}`;
+    const onResponse = this.record(to, from, call.kind, description);
     if (isLost()) return lost;
     await this.hop(from, oneWayMs);
     onResponse?.();
-    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} returns ${describe(response)}`);
+    this.world.note(() => `${from.process.name}: ${call.kind} to ${to.process.name} returns ${description}`);
     return response;
   }
 }

@@ -1,6 +1,6 @@
 import { Prng } from '../world/prng.js';
 import { nestedLoadOpenings } from './nested-load-openings.js';
-import { earlierChanges, openings } from './openings.js';
+import { openings } from './openings.js';
 import { manners, readPaths, toys, writePaths, type InstancesPlan, type Step } from './plan.js';
 
 /** A random number between this and 1 selects a fault. */
@@ -25,7 +25,6 @@ export function generatePlan(seed: number, variant?: string): InstancesPlan {
       ['serves', 'serves', 'proceeds'],
       ['serves', 'serves'],
     ]);
-  const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 1.5, 10])) : [];
   // Some simulation plans have few steps, because a later fault can empty the caches and hide an earlier bug.
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
     generateStep(random, instances.length),
@@ -33,9 +32,8 @@ export function generatePlan(seed: number, variant?: string): InstancesPlan {
       ? generateRelease(random)
       : { kind: 'wait', ms: random.integer(0, random.pick([1, 5, 50, 600, 3_000])) },
   ]);
-  const sharesAddress = opening?.sharesAddress ?? random.chance(0.1);
   const slow = variant === 'slow' || random.chance(0.2) ? generateSlowSteps(random, instances.length) : [];
-  return { seed, isInterleaved, instances, sharesAddress, steps: [...(opening?.steps ?? earlier), ...steps, ...slow] };
+  return { seed, isInterleaved, instances, steps: [...(opening?.steps ?? []), ...steps, ...slow] };
 }
 
 /** Uses one toy, three quantities and a few ways to read, so that operations collide and values repeat. */

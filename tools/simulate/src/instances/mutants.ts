@@ -1,5 +1,4 @@
 import { mutantsIn } from '../mutants/mutant.js';
-import { holdOffMutants } from './hold-off-mutants.js';
 
 export const instanceMutants = mutantsIn(
   'libs/cache/dist/instances',
@@ -64,7 +63,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'running-loads-not-invalidated',
-      likelySeed: 8,
+      likelySeed: 26,
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
       rule: 'An invalidation voids the loads in flight, regardless of their versions.',
@@ -84,7 +83,7 @@ export const instanceMutants = mutantsIn(
       edits: [['changes.js', "dropKey(this.store, key, 'manual');", ';']],
     },
     {
-      name: 'write-intent-not-recorded',
+      name: 'note-not-recorded',
       likelySeed: 3,
       where: 'lost writer',
       description: 'The leader keeps no note of a write that begins.',
@@ -93,7 +92,7 @@ export const instanceMutants = mutantsIn(
       edits: [['lease-authority.js', 'this.noted.record(call.change, this.scheduler.now());', '']],
     },
     {
-      name: 'writes-without-intent',
+      name: 'writes-without-note',
       where: 'cut writer',
       description: 'A write runs although no leader has a note of it.',
       rule: 'An instance rejects a write when there is no leader.',
@@ -106,7 +105,7 @@ export const instanceMutants = mutantsIn(
       description: 'Heartbeats do not list the writes in progress.',
       rule: 'Every heartbeat includes the keys of the writes in progress.',
       breaks: 'Abandoned',
-      edits: [['cache-instance.js', 'renew(updates)', 'renew(this.overlaps.updates([]))']],
+      edits: [['cache-instance.js', 'renew(this.changes.open)', 'renew([])']],
     },
     {
       name: 'invalidates-once',
@@ -191,13 +190,12 @@ export const instanceMutants = mutantsIn(
       breaks: 'Told Later',
       edits: [['change-reports.js', 'this.addPending(keys);', ';']],
     },
-    ...holdOffMutants,
     {
       name: 'invalidates-in-pieces',
       where: 'many keys',
       description: 'The leader sends a lease holder at most 256 keys at a time.',
       rule: 'A lease holder invalidates all keys of a write in one step.',
-      edits: [['lease-authority.js', 'allPendingOf(session);', 'allPendingOf(session).slice(0, 256);']],
+      edits: [['lease-authority.js', 'allPendingOf(session) }', 'allPendingOf(session).slice(0, 256) }']],
     },
     {
       name: 'notes-in-pieces',

@@ -7,7 +7,7 @@ export const nestedLoadMutants = mutantsIn(
   [
     {
       name: 'keeps-dependents',
-      likelySeed: 24,
+      likelySeed: 2,
       where: 'nested',
       description: 'An invalidation keeps the entries that were built from its key.',
       rule: 'An entry depends on the keys that its load read.',
@@ -23,7 +23,7 @@ export const nestedLoadMutants = mutantsIn(
     },
     {
       name: 'depends-on-hits-only',
-      likelySeed: 24,
+      likelySeed: 2,
       where: 'nested',
       description: 'A load does not depend on a key that it missed.',
       rule: 'A miss counts as a read of the key.',
@@ -38,7 +38,7 @@ export const nestedLoadMutants = mutantsIn(
     },
     {
       name: 'depends-on-one-level',
-      likelySeed: 27,
+      likelySeed: 2,
       where: 'nested',
       description: 'A load does not inherit the dependencies of the entries that it reads.',
       rule: 'Dependencies are transitive.',
@@ -46,7 +46,7 @@ export const nestedLoadMutants = mutantsIn(
     },
     {
       name: 'stores-outdated-dependent',
-      likelySeed: 27,
+      likelySeed: 2,
       where: 'nested',
       description: 'A load is stored although a key that it read has changed since.',
       rule: 'An invalidation voids the loads that have read its key.',
@@ -59,13 +59,6 @@ export const nestedLoadMutants = mutantsIn(
       description: 'A caller shares a load that read an inner key before a write.',
       rule: 'A caller loads again if a shared load has read a key that has changed.',
       edits: [['serving/read-through.js', 'outdatedFrom(history, entry.sources) < since', 'false']],
-    },
-    {
-      name: 'dependent-ignores-hold-off',
-      where: 'held-off stock',
-      description: 'An entry that was built during the hold-off of an inner key is stored.',
-      rule: 'A hold-off also applies to the loads that read its key.',
-      edits: [['serving/nested-reads.js', 'runtime.mode.isHeldOff(key)', 'false']],
     },
     {
       name: 'counts-from-look-up',

@@ -1,4 +1,4 @@
-import { change, cut, instances, repeated, wait, type Opening } from './openings.js';
+import { change, cut, instances, wait, type Opening } from './openings.js';
 import { readPaths, type CountStep, type ReadPath, type RestockStep } from './plan.js';
 
 function count(at: number, paths: readonly ReadPath[] = readPaths, lastsMs = 0): CountStep {
@@ -44,18 +44,5 @@ export const nestedLoadOpenings: Readonly<Record<string, Opening>> = {
   'left-behind writer': () => ({
     instances,
     steps: [change(1, 'left behind by another', 8_000), wait(500), cut(1, 15_000)],
-  }),
-  /** Short writes add a key that their hold-off does not cover. */
-  'added keys': () => ({
-    instances,
-    steps: repeated(6, () => [change(1, 'invalidate inside', 1.5), wait(700)]),
-  }),
-  /** A read begins during the hold-off of a write, and ends during or after it. */
-  'held-off stock': (random) => ({
-    instances,
-    steps: [
-      ...[restock(1, 0, 1.5), wait(1_000), restock(1, 1, 2.5), wait(1)],
-      ...[count(2, [random.pick(readPaths)], random.pick([0, 10])), wait(100), count(2)],
-    ],
   }),
 };

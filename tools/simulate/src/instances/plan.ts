@@ -110,10 +110,5 @@ export interface InstancesPlan {
    * without sending invalidations.
    */
   readonly instances: readonly ('serves' | 'tells' | 'proceeds' | 'unaware')[];
-  /**
-   * Whether instances 0, 2 and 4 share one port, like cluster workers. A call to the leader always reaches the leader,
-   * but any other call to that port reaches a random one of them.
-   */
-  readonly sharesAddress?: boolean;
   readonly steps: readonly Step[];
 }

@@ -6,8 +6,6 @@ import { changeMs, type ChangeStep, type PageStep, type Toy } from './plan.js';
 import { Prices } from './prices.js';
 
 const leaseMs = 2_000;
-/** A write may begin this long after a heartbeat without contacting the leader. */
-const trustedMs = 600;
 const lateCommitMs = 3_000;
 const browseMs = 5;
 
@@ -165,15 +163,8 @@ export class Shoppers {
       case 'dies before a late commit':
         return cache.mutate(keys, () => abandon(lateCommitMs).then(die));
       case 'dies while it tells': {
-        // Heartbeats tell the leader in advance which key collections an instance writes to. Nest the write in one to
-        // `orders`, so that its own keys have not been announced that way.
         const dieSoon = () => void member.process.after(2, () => void die());
-        return cache.mutate('orders/1', () =>
-          cache
-            .mutate(keys, () => undefined)
-            .then(() => abandon(0))
-            .then(dieSoon),
-        );
+        return cache.mutate(keys, () => abandon(0).then(dieSoon));
       }
       case 'nested':
         return cache.mutate('orders/1', () => cache.mutate(keys, () => this.fleet.hop(member)).then(commit));
@@ -205,9 +196,9 @@ export class Shoppers {
   private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
     const { world } = this.fleet;
     const { leaseInForce, leaseRemainingMs } = cache.stats();
-    // The instance last reached a leader no earlier than this. It announced the write at most `trustedMs` before the
-    // write began, and a valid lease shows when it sent its last successful heartbeat.
-    const contactAt = Math.max(beganAt - trustedMs, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
+    // The instance last reached a leader no earlier than this. It announced the write after `beganAt`, and a valid lease
+    // shows when it sent its last successful heartbeat.
+    const contactAt = Math.max(beganAt, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
     // An instance that survives keeps reporting the write as in flight for this long, while it retries the
     // invalidation.
     const silentAfterMs = step.manner.includes('dies') ? 0 : 5_000;
