@@ -1,10 +1,9 @@
 import type { LoggerService } from '@nestjs/common';
 
 import type { Scheduler } from '../calls/scheduler.js';
-import type { CacheKey } from '../core/cache-key.js';
 import { leaseInForce } from '../core/lease.js';
 import type { CacheStore } from '../serving/cache-store.js';
-import type { ChangeCounts, InstanceStatus, OtherInstances } from '../serving/other-instances.js';
+import type { InstanceStatus, OtherInstances } from '../serving/other-instances.js';
 import { ChangeReports } from './change-reports.js';
 import { Changes } from './changes.js';
 import { handleEarlyInvalidation } from './early-invalidations.js';
@@ -21,10 +20,10 @@ import { heartbeatMs, leaseMs, type CallResponse, type Call } from './messages.j
  * and grants leases while it is the leader (`LeaseAuthority`).
  */
 export class CacheInstance implements OtherInstances {
+  readonly changes: Changes;
   private readonly leader: LeaderCalls;
   private readonly holder: LeaseHolder;
   private readonly reports: ChangeReports;
-  private readonly changes: Changes;
   private authority: LeaseAuthority | undefined;
   private isRunning = false;
   private hasWarned = false;
@@ -45,22 +44,6 @@ export class CacheInstance implements OtherInstances {
     this.holder = new LeaseHolder(store, this.leader, config.serve, leaderScheduler);
     this.reports = new ChangeReports(store, this.leader, config);
     this.changes = new Changes(store, this.reports);
-  }
-
-  get counts(): ChangeCounts {
-    return this.changes.counts;
-  }
-
-  mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T> {
-    return this.changes.mutate(keys, change);
-  }
-
-  dropped(key: CacheKey): void {
-    this.changes.dropped(key);
-  }
-
-  acknowledged(): Promise<void> {
-    return this.changes.acknowledged();
   }
 
   status(): InstanceStatus {

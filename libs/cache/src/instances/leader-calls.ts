@@ -46,8 +46,9 @@ export class LeaderCalls {
       const leader = this.group.leader();
       if (leader === undefined) return end(noResponse(this.group.slowness?.() ?? 'no leader is known'));
       const { term, isSelf } = leader;
+      const unproven = `the process that responded could not prove that it is the leader in term ${term}`;
       const onResponse = (response: CallResponse): void =>
-        end(response.kind === 'not-leader' ? this.withSlowness(unproven(term)) : response);
+        end(response.kind === 'not-leader' ? this.withSlowness(unproven) : response);
       const failed = (cause: unknown): void => end({ kind: 'no-response', cause: cause as Error });
       try {
         (isSelf ? this.handleLocally(term, call) : this.group.call(term, call)).then(onResponse, failed);
@@ -117,8 +118,4 @@ export class LeaderCalls {
 
 function noResponse(why: string): NoResponse {
   return { kind: 'no-response', cause: new Error(why) };
-}
-
-function unproven(term: number): string {
-  return `the process that responded could not prove that it is the leader in term ${term}`;
 }

@@ -8,8 +8,6 @@ import type { CacheInstance } from '../instances/cache-instance.js';
 import { isCall, type CallResponse, type Call } from '../instances/messages.js';
 import { LeaderConnection, type Lane } from './leader-connection.js';
 
-type CallReceiver = Pick<CacheInstance, 'handleCall'>;
-
 /**
  * The host name in the stream's handshake. It is a constant, because any process behind an address may accept the
  * stream. Each call names its own recipient.
@@ -47,23 +45,18 @@ export class InstanceStreams {
     this.secret = secret;
   }
 
-  service(instance: CallReceiver): StreamService {
-    const serve = (hosted: HostedCall): void => {
-      const failed = (error: unknown): void => hosted.answer('failed', Buffer.from(String(error)));
-      try {
-        this.serve(hosted.body, instance, (bytes) => hosted.answer('ok', bytes), failed);
-      } catch (error) {
-        failed(error);
-      }
-    };
+  service(instance: CacheInstance): StreamService {
+    const serve = (hosted: HostedCall): void =>
+      void this.serve(hosted.body, instance).then(
+        (bytes) => hosted.answer('ok', bytes),
+        (error: unknown) => hosted.answer('failed', Buffer.from(String(error))),
+      );
     return { purpose: this.purpose, host, secret: this.secret, callBytesMax, callsMax, serve };
   }
 
   call({ leader: to = '', leaderUrl = '' }: ElectionState, term: number, call: Call): Promise<CallResponse> {
     const leader = (this.leader ??= this.connectToLeader({ id: to, url: leaderUrl, term }));
-    return new Promise<Buffer>((resolve, reject) =>
-      leader.call(encode({ to, term, call }), laneOf(call), resolve, reject),
-    ).then(decode<CallResponse>);
+    return leader.call(encode({ to, term, call }), laneOf(call)).then(decode<CallResponse>);
   }
 
   hangUp(): void {
@@ -71,27 +64,16 @@ export class InstanceStreams {
     this.leader = undefined;
   }
 
-  private serve(
-    body: Buffer,
-    instance: CallReceiver,
-    reply: (bytes: Buffer) => void,
-    fail: (error: unknown) => void,
-  ): void {
+  private async serve(body: Buffer, instance: CacheInstance): Promise<Buffer> {
     const { to, term, call } = decode<Record<string, unknown>>(body);
     if (typeof term !== 'number' || !isCall(call)) throw new TypeError('the call is not understood');
     // A caller on another machine cannot choose among the processes that share the leader's port, so a process that has
     // a local socket to the leader forwards the call.
-    if (this.leader?.isDirectFor(term) === true) this.leader.call(body, laneOf(call), reply, fail);
-    else if (to === this.group.config.nodeId)
-      instance.handleCall(term, call).then((response) => reply(encode(response)), fail);
-    else reply(encode({ kind: 'not-leader' }));
+    if (this.leader?.isDirectFor(term) === true) return this.leader.call(body, laneOf(call));
+    return encode(to === this.group.config.nodeId ? await instance.handleCall(term, call) : { kind: 'not-leader' });
   }
 
-  private connectToLeader(leader: {
-    readonly id: string;
-    readonly url: string;
-    readonly term: number;
-  }): LeaderConnection {
+  private connectToLeader(leader: Readonly<{ id: string; url: string; term: number }>): LeaderConnection {
     const { groups, group, path, secret, purpose } = this;
     return new LeaderConnection({
       url: leader.url,

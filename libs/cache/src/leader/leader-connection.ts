@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { LeaderGroups } from '@quorumkit/leader';
+import { StreamCaller, type StreamCallerOptions } from '@quorumkit/leader/internal';
 
 import { LeaderTakesNoPartError } from '../instances/instance-group.js';
-import { OutgoingStream, type OutgoingStreamOptions } from './outgoing-stream.js';
 
 type PostCaller = ReturnType<LeaderGroups['memberStreams']['callerOf']>;
 
@@ -16,7 +16,8 @@ export type Lane = 'lease' | 'writes';
 /** How many ms calls wait for the HTTP upgrade before they use POST. A proxy may never respond to an upgrade. */
 const streamWaitMs = 250;
 
-export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'socketPath'> {
+export interface LeaderConnectionOptions extends Pick<StreamCallerOptions, 'path' | 'secret' | 'parties'> {
+  readonly url: string;
   readonly term: number;
   /** Returns the path of the leader's Unix socket, if the leader shares this process's port (cluster workers). */
   socket(): Promise<string | undefined>;
@@ -29,7 +30,9 @@ export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'so
 export class LeaderConnection {
   private readonly prepared: Promise<void>;
   private readonly lanes = new Map<Lane, PostCaller>();
-  private stream: OutgoingStream | undefined;
+  private stream: StreamCaller | undefined;
+  /** The outcome of the first attempt to open the stream: undefined on success, or else the reason for the failure. */
+  private opened: ReturnType<StreamCaller['open']> | undefined;
   private socketPath: string | undefined;
   private absence: LeaderTakesNoPartError | undefined;
   private isClosed = false;
@@ -50,9 +53,9 @@ export class LeaderConnection {
    * Sends a call to the leader. It fails with `LeaderTakesNoPartError` only if the leader itself reports that it runs
    * without the `acrossInstances` option. An HTTP status code alone is not taken as such a report.
    */
-  call(body: Uint8Array, lane: Lane, onResponse: (body: Buffer) => void, failed: (error: Error) => void): void {
-    if (this.stream?.isReady === true) this.stream.call(body, onResponse, failed);
-    else this.prepared.then(() => this.callWithoutStream(body, lane)).then(onResponse, failed);
+  call(body: Uint8Array, lane: Lane): Promise<Buffer> {
+    if (this.stream?.isReady === true) return this.callOver(this.stream, body);
+    return this.prepared.then(() => this.callWithoutStream(body, lane));
   }
 
   close(): void {
@@ -65,48 +68,48 @@ export class LeaderConnection {
     const { url, path, secret, parties, socket } = this.options;
     const socketPath = (this.socketPath = await socket());
     if (this.isClosed) return;
-    this.stream = new OutgoingStream({ url, path, secret, parties, socketPath });
-    await Promise.race([this.stream.opened, sleep(streamWaitMs, undefined, { ref: false })]);
+    const { origin, host, pathname } = new URL(url);
+    const baseUrl = socketPath === undefined ? origin : `http://${host}`;
+    const address = { baseUrl, socketPath, path: pathname.replace(/\/$/, '') + path };
+    this.stream = new StreamCaller({ ...address, secret, parties, now: () => performance.now(), sendsAtOnce: true });
+    this.opened = this.stream.open();
+    await Promise.race([this.opened, sleep(streamWaitMs, undefined, { ref: false })]);
   }
 
   private async callWithoutStream(body: Uint8Array, lane: Lane): Promise<Buffer> {
     const { stream } = this;
     if (stream === undefined || this.isClosed) throw this.failure('the connection was closed');
     if (this.absence !== undefined) throw this.absence;
-    if (stream.isReady) return callOver(stream, body);
-    const caller = this.callerOf(lane);
+    if (stream.isReady) return this.callOver(stream, body);
+    const caller = this.lanes.getOrInsertComputed(lane, () => this.options.postCaller(this.socketPath));
     const outcome = await caller.call(body).catch((cause: Error) => ({ kind: 'failed', cause }) as const);
-    if (outcome.kind === 'absent') throw this.recordLeaderWithoutCache();
+    if (outcome.kind === 'absent')
+      throw (this.absence = new LeaderTakesNoPartError(
+        `the leader at ${this.options.url} runs without acrossInstances`,
+      ));
     if (outcome.kind === 'failed') return this.recover(stream, body, outcome.cause);
     if (outcome.head !== 'ok') throw this.failure(outcome.body.toString());
     return outcome.body;
   }
 
   /** Retries a failed POST request over the persistent connection, if that connection opens. */
-  private async recover(stream: OutgoingStream, body: Uint8Array, cause: Error): Promise<Buffer> {
-    const rejection = await stream.opened;
-    if (stream.isReady) return callOver(stream, body);
+  private async recover(stream: StreamCaller, body: Uint8Array, cause: Error): Promise<Buffer> {
+    const rejection = await this.opened;
+    if (stream.isReady) return this.callOver(stream, body);
     if (rejection === undefined && !this.isClosed) this.options.onBroken();
     throw this.failure(`${cause.message}, and no stream is open (${rejection?.why ?? 'the stream has ended'})`);
   }
 
-  private callerOf(lane: Lane): PostCaller {
-    const caller = this.lanes.get(lane) ?? this.options.postCaller(this.socketPath);
-    this.lanes.set(lane, caller);
-    return caller;
-  }
-
-  private recordLeaderWithoutCache(): LeaderTakesNoPartError {
-    return (this.absence = new LeaderTakesNoPartError(
-      `the leader at ${this.options.url} runs without acrossInstances`,
-    ));
+  private callOver(stream: StreamCaller, body: Uint8Array): Promise<Buffer> {
+    return new Promise((resolve, reject) =>
+      stream.call('', body, {
+        answered: (head, bytes) => (head === 'ok' ? resolve(bytes) : reject(this.failure(bytes.toString()))),
+        failed: ({ message }) => reject(this.failure(message)),
+      }),
+    );
   }
 
   private failure(why: string): Error {
     return new Error(`a call to the leader at ${this.options.url} failed: ${why}`);
   }
-}
-
-function callOver(stream: OutgoingStream, body: Uint8Array): Promise<Buffer> {
-  return new Promise((resolve, reject) => stream.call(body, resolve, reject));
 }

@@ -123,7 +123,7 @@ export class CacheMetrics extends MetricGroup {
       'cache_changes_total',
       'Writes on this instance, by whether the leader confirmed them',
       'outcome',
-      () => instances.counts,
+      () => instances.changes.counts,
     );
   }
 }

@@ -7,9 +7,9 @@ export function instancesMode(instances: OtherInstances): CacheMode {
   return {
     ...localMode,
     hasOtherWriters: true,
-    mutate: (keys, write) => instances.mutate(keys, write),
-    dropped: (key) => instances.dropped(key),
-    acknowledged: () => instances.acknowledged(),
+    mutate: (keys, write) => instances.changes.mutate(keys, write),
+    dropped: (key) => instances.changes.dropped(key),
+    acknowledged: () => instances.changes.acknowledged(),
     explain(prospect) {
       if (prospect.wouldServe !== 'pass') return prospect;
       return { ...prospect, because: `${instances.status().because}, so every request bypasses the cache.` };

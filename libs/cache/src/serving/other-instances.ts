@@ -22,12 +22,14 @@ export type ChangeCounts = Record<'acknowledged' | 'refused' | 'unacknowledged',
 
 /** The cache's interface to the caches of the application's other instances. */
 export interface OtherInstances {
-  readonly counts: Readonly<ChangeCounts>;
-  mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T>;
-  /** Starts to notify the other instances of a key that this cache has just invalidated. */
-  dropped(key: CacheKey): void;
-  /** Resolves when the other instances have invalidated every key that was passed to `dropped()` before this call. */
-  acknowledged(): Promise<void>;
+  readonly changes: {
+    readonly counts: Readonly<ChangeCounts>;
+    mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T>;
+    /** Starts to notify the other instances of a key that this cache has just invalidated. */
+    dropped(key: CacheKey): void;
+    /** Resolves when the other instances have invalidated every key that was passed to `dropped()` before this call. */
+    acknowledged(): Promise<void>;
+  };
   status(): InstanceStatus;
 }
 
