@@ -6,6 +6,7 @@ import { isEntryKey } from '../core/cache-key.js';
 import { sessionOf } from '../core/lease.js';
 import { CacheProblem, CacheProblemFilter, invalidMessage } from '../problem/problem.js';
 import type { CacheExplanation } from '../serving/cache-report.js';
+import { outsideScopes } from '../serving/call-context.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { hasValidCapability } from './capability.js';
 import { invalidationHeaders, parseInvalidation } from './invalidation-request.js';
@@ -63,7 +64,8 @@ export class InvalidationController {
     const parsed = parseInvalidation(request);
     if (!parsed.ok) throw invalidMessage(parsed.problems);
     const { key, version } = parsed.value;
-    const applied = this.cache.invalidate(key, version);
+    // The sender's write is committed, so the invalidation need not be repeated with the response.
+    const applied = outsideScopes(() => this.cache.invalidate(key, version));
     // The sender counts the acknowledgement for this session only.
     const session = sessionOf(this.cache.runtime.state.lease) ?? 'none';
     const { httpAdapter } = this.adapterHost;

@@ -24,6 +24,7 @@ export function databaseMode(store: CacheStore, database: FollowedDatabase): Cac
     track: (key, terms, load) => database.track(key, terms, load),
 
     hasOtherWriters: true,
+    repeatsInvalidations: false,
 
     explain(prospect, held) {
       const tables = database.explain(prospect.key, held);

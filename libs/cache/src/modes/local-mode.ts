@@ -18,6 +18,7 @@ export const localMode: CacheMode = {
   comparable: () => undefined,
 
   hasOtherWriters: false,
+  repeatsInvalidations: true,
   assertWritable: () => undefined,
   async mutate(_keys, write, invalidateHere) {
     try {

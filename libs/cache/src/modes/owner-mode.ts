@@ -14,6 +14,7 @@ export function ownerMode(origin: ServiceAddress): CacheMode {
     versionOf,
     comparable: (version) => version,
     hasOtherWriters: true,
+    repeatsInvalidations: false,
     assertWritable() {
       throw new ForeignDataError(origin.receiver);
     },

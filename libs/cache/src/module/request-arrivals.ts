@@ -12,6 +12,7 @@ import { credentialIn } from '../interceptor/request-key.js';
 import { arrivalOf, noteArrival } from '../serving/arrival.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import type { FollowedDatabase } from '../serving/followed-database.js';
+import { enterRequest } from '../serving/request-writes.js';
 import { routePredictor } from './route-predictor.js';
 import { RouteSurvey } from '../interceptor/route-survey.js';
 
@@ -49,6 +50,7 @@ export class RequestArrivals implements OnModuleInit {
     if (!(server instanceof EventEmitter)) return;
     server.prependListener('request', (request: object, response: object) => {
       noteArrival(runtime, request);
+      enterRequest(this.cache, request, response);
       runtime.database?.enterRequest(request, response);
     });
   }
@@ -62,7 +64,7 @@ export class RequestArrivals implements OnModuleInit {
       const { database } = runtime;
       const request = nodeRequestOf(given) as IncomingMessage;
       noteArrival(runtime, request);
-      if (database === undefined) return next();
+      if (database === undefined) return enterRequest(this.cache, request, nodeRequestOf(response), next);
       database.enterRequest(request, nodeRequestOf(response), () => {
         const poll = this.pollBeforeGuards(database, request);
         if (poll instanceof Promise) void poll.then(() => next(), next);

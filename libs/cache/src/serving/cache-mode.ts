@@ -53,6 +53,8 @@ interface LoadRules {
 interface WriteRules {
   /** Whether invalidations also come from outside this process, so that one may be on its way. */
   readonly hasOtherWriters: boolean;
+  /** Whether a request invalidates its keys again with its response, because only the application reports commits. */
+  readonly repeatsInvalidations: boolean;
   /** @throws ForeignDataError if the application does not own the data. */
   assertWritable(): void;
   /** Runs a write, and invalidates its keys even if it fails. `invalidateHere` does that for this process alone. */

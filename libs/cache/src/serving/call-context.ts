@@ -67,6 +67,8 @@ export interface WriteScope {
   readonly runtime: object;
   /** The keys to invalidate when the write ends. */
   readonly keys: Set<CacheKey>;
+  /** Present if the scope is a whole HTTP request. */
+  readonly response?: object;
 }
 
 /**
@@ -79,12 +81,23 @@ interface Frame {
   isOver: boolean;
 }
 
-const frames = new AsyncLocalStorage<Frame>();
+const frames = new AsyncLocalStorage<Frame | undefined>();
 
 /** Runs `work` with `scope` as the innermost scope of the async context, until `work` calls `end`. */
 export function enter<T>(scope: object, work: (end: () => void) => T): T {
   const frame: Frame = { scope, outer: find(() => true), isOver: false };
   return frames.run(frame, work, () => void (frame.isOver = true));
+}
+
+/** Works like `enter` for the rest of the current call and the async work that it starts. Returns `end`. */
+export function enterHere(scope: object): () => void {
+  const [frame, end] = enter(scope, (leave) => [frames.getStore(), leave] as const);
+  frames.enterWith(frame);
+  return end;
+}
+
+export function outsideScopes<T>(work: () => T): T {
+  return frames.run(undefined, work);
 }
 
 export function runLoad<T>(scope: LoadScope, load: () => Promise<T>): Promise<T> {
@@ -109,8 +122,16 @@ export function currentLoadFor(cache: object): LoadScope | undefined {
   return currentScope((scope): scope is LoadScope => scope instanceof LoadScope && scope.cache === cache);
 }
 
-export function currentWrite(runtime: object): WriteScope | undefined {
+/** Returns the innermost `mutate` call or request that invalidates its keys again when it ends. */
+export function enclosingWrite(runtime: object): WriteScope | undefined {
   return currentScope((scope): scope is WriteScope => (scope as Partial<WriteScope>).runtime === runtime);
+}
+
+/** Whether the calling code may see uncommitted data. A request may from its first invalidation. */
+export function isInWrite(runtime: object): boolean {
+  const isOpen = (scope: Partial<WriteScope>): boolean =>
+    scope.runtime === runtime && (scope.response === undefined || scope.keys?.size !== 0);
+  return find(isOpen) !== undefined;
 }
 
 function runIn<T>(scope: object, work: () => T | Promise<T>): Promise<T> {

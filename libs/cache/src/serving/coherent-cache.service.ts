@@ -10,7 +10,7 @@ import type { Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, currentWrite, runWrite } from './call-context.js';
+import { currentLoad, enclosingWrite, runWrite } from './call-context.js';
 import { readDirectly } from './direct-read.js';
 import { explain } from './explain.js';
 import { everything } from './group-keys.js';
@@ -61,13 +61,15 @@ export class CoherentCache {
    * invalidated while it is loading, `load` may run up to four times.
    *
    * Inside `mutate`, or inside a transaction that has written to a followed database, this method only calls `load`.
-   * The result may be uncommitted, so it is neither stored nor shared.
+   * The result may be uncommitted, so it is neither stored nor shared. See {@link CoherentCache.mutate} for the rest of
+   * a request that has called it.
    *
    * A value with private fields, or with its own accessors, functions or event emitters, cannot be copied. It is
    * neither stored nor shared, and the cache logs one warning per collection.
    *
    * @param name - The key, in the form `collection/name`.
    * @param load - Loads the value on a miss. If it throws, this method rejects with that error, which is never cached.
+   * A call that has shared another's load receives a copy of the error.
    * @param how - Options such as `keep: { ttlMs }` and `groups`.
    * @returns The value, or `undefined` if the load reported that there is none.
    * @throws {@link UnusableCacheKeyError} if the key is invalid.
@@ -137,6 +139,10 @@ export class CoherentCache {
    * `acrossInstances()`, this guarantee covers all instances. The keys of a nested call are invalidated again when the
    * outermost call ends, because that may be a transaction. Only the outermost call throws `ChangeUnacknowledgedError`.
    *
+   * With the option `instances`, a request other than GET or HEAD invalidates its keys again when the application
+   * writes its response. This also applies to `invalidate` and `clear`. Other instances are notified of that in the
+   * background. From its first invalidation, the request's loads are neither stored nor shared.
+   *
    * If `change` throws, the keys are still invalidated, because part of the write may have happened. This method then
    * rejects with that error.
    *
@@ -165,7 +171,11 @@ export class CoherentCache {
     const { runtime } = this;
     for (const key of changed) runtime.advice.written(key);
     const invalidated = new Set(changed);
-    const write = (): Promise<T> => runWrite({ runtime, keys: invalidated }, change);
+    const write = (): Promise<T> =>
+      runWrite({ runtime, keys: invalidated }, change).finally(() => {
+        const outer = enclosingWrite(runtime);
+        for (const key of invalidated) outer?.keys.add(key);
+      });
     runtime.writesInFlight += 1;
     try {
       return await runtime.mode.mutate(changed, write, () => {
@@ -229,7 +239,7 @@ export class CoherentCache {
     const { state, invalidations, mode } = this.runtime;
     const key = usableKey(given);
     // The enclosing write may be a transaction that commits later, so the key is invalidated again then.
-    currentWrite(this.runtime)?.keys.add(key);
+    enclosingWrite(this.runtime)?.keys.add(key);
     const changedAt = mode.comparable(version);
     if (changedAt === undefined) {
       const applied = forget(state, key) ? 'dropped' : 'unchanged';
@@ -245,7 +255,7 @@ export class CoherentCache {
   /** Removes all entries, and prevents loads in flight from storing their results. */
   clear(): void {
     flush(this.runtime.state);
-    currentWrite(this.runtime)?.keys.add(everything);
+    enclosingWrite(this.runtime)?.keys.add(everything);
     this.runtime.counters.flushesByHand += 1;
     this.runtime.mode.dropped(everything);
   }

@@ -3,7 +3,7 @@ import { heldUnder, type Entry } from '../core/cache-state.js';
 import { isHit } from '../core/look-up.js';
 import type { StoredKey } from '../core/stored-key.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, currentWrite } from './call-context.js';
+import { currentLoad, isInWrite } from './call-context.js';
 import { beginNestedRead } from './nested-reads.js';
 import type { Payload } from './response/payload.js';
 
@@ -18,6 +18,6 @@ export function readDirectly(runtime: CacheRuntime, key: StoredKey): Entry<Paylo
 export function hitUnder(runtime: CacheRuntime, key: CacheKey): Entry<Payload> | undefined {
   const { state, scheduler, mode } = runtime;
   const entry = heldUnder(state, key);
-  if (entry === undefined || currentWrite(runtime) !== undefined || mode.needsConfirmation(entry)) return undefined;
+  if (entry === undefined || isInWrite(runtime) || mode.needsConfirmation(entry)) return undefined;
   return isHit(state, entry, scheduler.now(), currentLoad()?.minimumFor(runtime, undefined)) ? entry : undefined;
 }

@@ -25,7 +25,7 @@ import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { Reader } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
+import { currentLoad, isInWrite, type LoadScope } from './call-context.js';
 import type { Comparison } from './difference.js';
 import { groupKeys } from './group-keys.js';
 import {
@@ -235,7 +235,7 @@ export class ReadThrough implements Reader {
   private decide(request: ReadRequest, now: number): { decision: Decision; detail: ForwardDetail } {
     const { key, terms, since } = request;
     const { state, mode } = this.runtime;
-    if (currentWrite(this.runtime) !== undefined || mode.isInWrite())
+    if (isInWrite(this.runtime) || mode.isInWrite())
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
     if (request.isUnconfirmed === true) return { decision: { kind: 'bypass' }, detail: request.detail };
     if (request.isUncacheable === true) return { decision: { kind: 'bypass' }, detail: 'uncacheable' };
