@@ -32,7 +32,9 @@ export class DatabaseReads {
     // A paused call saves the poll, unless its key is already loading. Concurrent calls need it to share a load safely.
     const skipsPoll = isPaused && !this.unpolledLoads.has(given.key);
     if (skipsPoll) this.unpolledLoads.add(given.key);
-    const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.terms.maxStalenessMs));
+    const writes = database.writesOfRequest(given.terms);
+    if (isRoute && writes === 'certain') return reader.respond({ ...given, isUnconfirmed: true, detail: 'write' });
+    const barrier = !skipsPoll && (database.isInWrite || this.barrierFor(given, writes));
     // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return reader.respond(given);
     const isOutsideRequest = !isRoute && given.terms.tables?.length !== 0 && !database.isInRequest;
@@ -55,6 +57,13 @@ export class DatabaseReads {
     if (this.database.isOnProbation(hit.entry)) return this.replaced(hit.entry, request, reader);
     if (hit.kind !== 'hit' || (request.terms as TrackedTerms).isOutsideRequest === true) return undefined;
     return this.verified(countHit(this.store.counters, hit, now), request, reader);
+  }
+
+  /** A poll from before the request's own statements cannot have seen what they wrote. */
+  private barrierFor(given: ReadRequest, writes: 'none' | 'possible' | 'certain'): boolean | Promise<boolean> {
+    const { database, store } = this;
+    if (writes === 'none') return database.barrier(given.since, given.terms.maxStalenessMs);
+    return database.barrier(nextTick(store.state.changes), writes === 'certain' ? 0 : given.terms.maxStalenessMs);
   }
 
   /**

@@ -31,6 +31,11 @@ export interface FollowedDatabase {
    * code runs from here on.
    */
   enterRequest(request: object, response: object, next?: () => void): void;
+  /**
+   * Whether the calling request has written to a watched table that the terms do not ignore. `possible` means that it
+   * ran a function or a statement with unknown effects.
+   */
+  writesOfRequest(terms: TrackedTerms): 'none' | 'possible' | 'certain';
   /** Whether a low hit rate has paused caching for a route, or for the collection of a `wrap()` key. */
   isPaused(route: RouteOptions | CacheKey): boolean;
   /** Whether the route, or the collection of a `wrap()` key, is paused, on probation or turned off. */
