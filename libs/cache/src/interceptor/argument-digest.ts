@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { types } from 'node:util';
 
 import { isObjectIdPrototype } from '../integrations/mongoose.js';
-import { hasPrivateState } from '../serving/response/copy.js';
+import { hasPrivateState } from '../serving/response/hidden-state.js';
 
 /** The most values that the arguments of one call may have. A cycle exceeds this too. */
 export const argumentValuesMax = 2_000;

@@ -213,7 +213,7 @@ describe.each(adapters)("a request that waits for another user's load and discon
     async (error) => {
       const { errors, runs } = await reloadDuring(() => error);
 
-      expect(errors['bob']).toBe(error);
+      expect(errors['bob']).toStrictEqual(error);
       expect(runs).toBe(1);
     },
   );

@@ -12,6 +12,7 @@ import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom, Versioned } from '../serving/loaded.js';
 import { inheritExpiry, inheritSources } from '../serving/nested-reads.js';
 import { copyOf, UncopyableError } from '../serving/response/copy.js';
+import { originalOf } from '../serving/response/error-copy.js';
 import { BufferedStream, bufferStream, isReadOnce, isStreamedBody } from '../serving/response/streamed-body.js';
 import { UnshareableResponse, type UnshareableReason } from '../serving/response/unshareable-response.js';
 import { compareVersions } from '../core/version.js';
@@ -37,7 +38,7 @@ const errorOwners = new WeakMap<object, RouteCall>();
 class ThrownPrimitive extends Error {}
 
 export function isErrorOfAnother(error: unknown, call: RouteCall): boolean {
-  return (errorOwners.get(error as object) ?? call) !== call;
+  return (errorOwners.get(error as object) ?? errorOwners.get(originalOf(error) as object) ?? call) !== call;
 }
 
 export function ownErrorOf(error: unknown): unknown {

@@ -42,6 +42,12 @@ describe('the comparison of a cached result with a fresh one', () => {
     expect(compareResults(cached, fresh)).toEqual(expected);
   });
 
+  it('does not fail for rows that are linked more deeply than the stack allows', () => {
+    const rows = () => Array.from({ length: 50_000 }).reduce((next) => ({ next }), {});
+
+    expect(compareResults(result(rows()), result(rows())).kind).not.toBe('different');
+  });
+
   it.each([
     ['a 403', new ForbiddenException(), 'different'],
     ['a 410 of http-errors', Object.assign(new Error('gone'), { statusCode: 410 }), 'different'],

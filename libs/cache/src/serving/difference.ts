@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { isDeepStrictEqual, types } from 'node:util';
 
 import { HttpException } from '@nestjs/common';
 
@@ -22,8 +22,14 @@ const timingHeaders: ReadonlySet<string> = new Set(['date', 'expires', 'server-t
 
 /** Compares two results: their values and their stored headers. */
 export function compareResults(cached: Result, fresh: Result): Comparison {
-  const path = differenceOf(cached, fresh);
-  return path === undefined ? { kind: 'equal' } : { kind: 'different', path };
+  try {
+    const path = differenceOf(cached, fresh);
+    return path === undefined ? { kind: 'equal' } : { kind: 'different', path };
+  } catch (error) {
+    // The comparison is recursive, and linked rows can be deeper than the stack.
+    if (types.isNativeError(error) && error.name === 'RangeError') return inconclusive;
+    throw error;
+  }
 }
 
 /**

@@ -44,18 +44,18 @@ import { beginNestedRead, inheritExpiry, inheritSources, type EndRead } from './
 import { reasonOf, type OutcomeReason } from './past-requests.js';
 import type { PerformedLoad } from './perform-load.js';
 import { counterOf, type ForwardDetail } from './served-as.js';
-import { Overdue, replacementFor, waitForOwn, waitForShared, type LoadStart, type SharedLoad } from './shared-load.js';
+import {
+  FailedLoad,
+  Overdue,
+  replacementFor,
+  waitForOwn,
+  waitForShared,
+  type LoadStart,
+  type SharedLoad,
+} from './shared-load.js';
 import { compareWithLoad, isSampled, verify } from './verification.js';
 
 export type { Load, LookUp, Served };
-
-/** The error of a load, with the keys and groups that it depends on. It never leaves this file. */
-class FailedLoad {
-  constructor(
-    readonly error: unknown,
-    readonly scope: LoadScope | undefined,
-  ) {}
-}
 
 /** A request whose load may start later, and the async context in which it has to run, for example for nestjs-cls. */
 interface QueuedRequest {
@@ -310,7 +310,8 @@ export class ReadThrough implements Reader {
       };
     } catch (failure) {
       if (failure instanceof Overdue) return await this.respond(failure.retry(request));
-      const { error, scope } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
+      const failed = failure instanceof FailedLoad ? failure : new FailedLoad(failure);
+      const { error, scope } = failed;
       if (error instanceof SupersededError) return await this.respond(request);
       const { state, scheduler, counters, mode } = this.runtime;
       // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
@@ -331,7 +332,11 @@ export class ReadThrough implements Reader {
       const isAllowed = request.isUnconfirmed !== true || (terms.keep?.staleIfErrorMs ?? 0) > 0;
       const held =
         isAllowed && terms.mayHide?.(error) === true ? serveOnError(state, key, now, terms.minimum) : undefined;
-      if (held === undefined) throw error;
+      if (held === undefined) {
+        const ownError = failed.errorFor(request);
+        if (ownError === undefined) return await this.respond({ ...request, staleJoins: staleJoinsMax });
+        throw ownError();
+      }
       counters.staleOnError += 1;
       return { entry: held, as: { kind: 'stale-on-error', ttlMs: held.freshUntil - now } };
     }
@@ -401,7 +406,7 @@ export class ReadThrough implements Reader {
       ticket,
       { key, load, terms, knownGroups, started },
       ticket && replacementFor(request),
-    ).catch((error: unknown) => Promise.reject(new FailedLoad(error, scope)));
+    ).catch((error: unknown) => Promise.reject(new FailedLoad(error, scope, ticket && request)));
   }
 
   private conclude(

@@ -1,6 +1,10 @@
 import { joinSuffices } from '../core/coherent-cache.js';
 import type { CacheRuntime } from './cache-runtime.js';
+import type { LoadScope } from './call-context.js';
+import { SupersededError } from './load-in-time.js';
 import type { LoadOutcome, ReadRequest } from './read-request.js';
+import { errorCopierOf } from './response/error-copy.js';
+import { UnshareableResponse } from './response/unshareable-response.js';
 
 /** A load that other requests may wait for. */
 export interface SharedLoad {
@@ -17,6 +21,27 @@ export interface LoadStart {
   readonly at: number;
   /** How long other requests wait for this load, if that is not `slowLoadMs`. */
   readonly waitMs: number | undefined;
+}
+
+/** The error of a load, with the keys and groups that it depends on. It never leaves `ReadThrough`. */
+export class FailedLoad {
+  private readonly copy: (() => unknown) | undefined;
+
+  /** @param runner - The request whose load function ran, if others may have waited for it. */
+  constructor(
+    readonly error: unknown,
+    readonly scope?: LoadScope,
+    private readonly runner?: ReadRequest,
+  ) {
+    const isSignal = error instanceof UnshareableResponse || error instanceof SupersededError;
+    // The runner's filter may change the error before a waiting request has received it.
+    this.copy = runner === undefined || isSignal ? () => error : errorCopierOf(error);
+  }
+
+  /** Returns a function that gives the request its own error, or undefined if the error cannot be copied for it. */
+  errorFor({ load, since }: ReadRequest): (() => unknown) | undefined {
+    return load === this.runner?.load && since === this.runner.since ? () => this.error : this.copy;
+  }
 }
 
 /** Ends a request's wait for a load that may be hung. It never leaves `ReadThrough`. */

@@ -28,6 +28,14 @@ class Stocked {
   }
 }
 
+const stockOf = (shelf: object) => stocks.get(shelf);
+
+class Shelf {
+  stock() {
+    return stockOf(this);
+  }
+}
+
 describe.each([
   { which: 'the stored copy', copyOf: firstCopyOf },
   { which: "a hit's copy", copyOf: <T>(value: T): T => new Payload(value).value as T },
@@ -140,7 +148,85 @@ describe.each([
     expect([copy.hidden.data === hidden.data, copy.link === link]).toEqual([false, false]);
   });
 
+  it.each(
+    [[], new Map(), new Set(), new Date(0), /a/g, new URL('http://127.0.0.1/'), Buffer.of(1)].map((each) => [each]),
+  )('copies the further properties of %p', (original) => {
+    const symbol = Symbol('page');
+    const extras = { page: { total: 42 }, [symbol]: 2 };
+
+    const copy = copyOf(Object.assign(original, extras));
+
+    expect([copy.page, copy[symbol], copy.page === extras.page]).toEqual([{ total: 42 }, 2, false]);
+  });
+
+  it.each([[['tux']], [{}], [new Map()]])('copies each non-enumerable object of %p that can be copied', (original) => {
+    const page = { total: 42 };
+    const failing = Object.defineProperty({}, 'state', { enumerable: true, get: () => JSON.parse('') });
+    const hidden = { driver: { value: { page, pool: new EventEmitter() } }, lazy: { value: failing } };
+
+    const copy = copyOf(Object.defineProperties(original, { ...hidden, meta: { value: { page } } }));
+
+    const { value, enumerable } = Object.getOwnPropertyDescriptor(copy, 'meta') ?? {};
+    expect([value, enumerable, value.page === page]).toEqual([{ page }, false, false]);
+    expect(['driver' in copy, 'lazy' in copy]).toEqual([false, false]);
+  });
+
+  it('copies 5,000 rows whose non-enumerable properties lead to each other', () => {
+    const rows = Array.from({ length: 5_000 }, () => ({}) as { page: { rows: object[] } });
+    for (const row of rows) Object.defineProperty(row, 'page', { value: { rows } });
+
+    const copy = copyOf(rows);
+
+    expect(copy.every(({ page }) => page.rows === copy)).toBe(true);
+  });
+
+  it('keeps the identity of an object that is frozen at every depth', () => {
+    const plan = Object.freeze(Object.assign(new Toy(), { tags: Object.freeze([Object.freeze({ seats: 9 })]) }));
+    const cycle: { self?: object } = {};
+    Object.freeze(Object.assign(cycle, { self: cycle }));
+
+    const copy = copyOf(Object.freeze({ plan, cycle, at: new Date(0) }));
+
+    expect([copy.plan === plan, copy.cycle === cycle, copyOf(plan) === plan]).toEqual([true, true, true]);
+  });
+
   it.each([
+    { what: 'an array that is not frozen', held: [] },
+    { what: 'a Map', held: Object.freeze(new Map()) },
+    { what: 'a Set', held: Object.freeze(new Set()) },
+    { what: 'a Date', held: Object.freeze(new Date(0)) },
+    { what: 'a buffer', held: Object.freeze(new ArrayBuffer(1)) },
+    { what: 'an accessor', held: Object.freeze(Object.defineProperty({}, 'now', { get: Date.now, enumerable: true })) },
+  ])('copies a frozen object that holds $what', ({ held }) => {
+    const original = Object.freeze({ inner: Object.freeze({ held }) });
+
+    const copy = copyOf(original);
+
+    expect([copy === original, copy.inner === original.inner, copy.inner.held === held]).not.toContain(true);
+  });
+
+  it.each<(row: object) => object>([Object, Object.freeze])('copies 15,000 linked rows (%p)', (protect) => {
+    let last: { previous?: object; at?: Date } = { at: new Date(0) };
+    for (let count = 1; count < 15_000; count++) last = protect(Object.assign(new Toy(), { previous: last }));
+
+    let row = copyOf(last);
+    let length = 1;
+    for (; row.previous !== undefined; length++) row = row.previous;
+
+    expect([length, row.at]).toEqual([15_000, new Date(0)]);
+  });
+
+  it('copies an empty DTO', () => {
+    class Filter {}
+
+    expect(copyOf(new Filter())).toBeInstanceOf(Filter);
+  });
+
+  it.each([
+    { what: 'methods but no properties', value: new Shelf() },
+    { what: 'methods but no properties, although it is frozen', value: Object.freeze(new Shelf()) },
+    { what: 'private fields, although it is frozen', value: Object.freeze(new Money()) },
+    { what: 'the state of an error', value: new Error('Down.') },
     { what: 'private fields', value: new Money() },
     { what: 'native internal state', value: new URLSearchParams('a=b') },
     { what: 'state in a WeakMap', value: new Stocked() },
@@ -203,6 +289,7 @@ describe('the copies that hits receive', () => {
   it('do not inspect the value again', () => {
     let inspections = 0;
     class Counted {
+      readonly id = 1;
       get [Symbol.toStringTag]() {
         return String((inspections += 1));
       }
@@ -213,6 +300,10 @@ describe('the copies that hits receive', () => {
 
     expect([inspections, Array.isArray(hit)]).toEqual([1, true]);
   });
+});
+
+it('counts the memory of a frozen value, which it does not copy', () => {
+  expect(new Payload(Object.freeze([Object.freeze({ text: 'x'.repeat(1_000) })])).bytes).toBeGreaterThan(2_000);
 });
 
 it('does not copy a class that resembles ObjectId but keeps its ID private', () => {

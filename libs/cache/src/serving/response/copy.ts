@@ -1,7 +1,9 @@
 import { EventEmitter } from 'node:events';
-import { types } from 'node:util';
+import { isDeepStrictEqual, types } from 'node:util';
 
 import { hasSameObjectId, isMongooseDocument, isObjectIdPrototype } from '../../integrations/mongoose.js';
+import { findConstants } from './constants.js';
+import { hasHiddenState, hasPrivateState, isBuiltInBase, isRoot } from './hidden-state.js';
 
 /** The estimated memory of an object with its part of the recipe, and of one property or array element. */
 const objectBytes = 96;
@@ -28,24 +30,38 @@ interface Recipe {
   readonly fills: (readonly [target: number, contents: number, fill: Fill])[];
 }
 
-interface Walk extends Recipe {
-  /** The offset of each original's copy. */
-  readonly known: Map<unknown, number>;
+interface Place {
   /**
    * Names the class of the outermost instance that is being copied. A function inside an instance cannot be copied,
    * because it may be bound to the original.
    */
-  within?: string | undefined;
+  readonly within?: string;
   /** True inside a Mongoose document, because its copy would not track changes to its arrays for `save`. */
-  rejectsObjectIds?: boolean | undefined;
+  readonly rejectsObjectIds?: boolean;
+}
+
+/** The state of a first copy. It has lists instead of recursion, because linked rows can be deeper than the stack. */
+interface Walk extends Recipe {
+  /** The offset of each original's copy. */
+  readonly known: Map<unknown, number>;
+  /** Whether each frozen object is a constant, which needs no copy. */
+  readonly constants: Map<object, boolean>;
+  /** The properties of shallow copies that still hold an original. */
+  readonly pending: (readonly [holder: number, name: PropertyKey, place: Place])[];
+  /** The checks that need a complete copy. */
+  readonly checks: (() => void)[];
+  /** Tests whether an object in a non-enumerable property can be copied. */
+  readonly isCopyable: (value: object, place: Place) => boolean;
+  place: Place;
   bytes: number;
 }
 
 /**
  * Returns a deep copy that shares no mutable state with the original, so that callers cannot modify a cached value.
- * Prototypes are preserved, so serializers see the same classes as they would without the cache.
+ * Prototypes are preserved, so serializers see the same classes as they would without the cache. An object that is
+ * frozen at every depth keeps its identity.
  *
- * @throws UncopyableError for an instance that has private state, or its own accessors, functions or event emitters.
+ * @throws UncopyableError for an instance that has hidden state, or its own accessors, functions or event emitters.
  */
 export function copyOf<T>(value: T): T {
   return measuredCopyOf(value).copy as T;
@@ -53,9 +69,18 @@ export function copyOf<T>(value: T): T {
 
 /** Works like `copyOf`, and also estimates the memory. While the copy is unmodified, `again` copies it much faster. */
 export function measuredCopyOf(value: unknown): { copy: unknown; bytes: number; again: () => unknown } {
-  const walk: Walk = { objects: [], clones: [], links: [], fills: [], known: new Map(), bytes: 0 };
-  const copy = copied(value, walk) === undefined ? value : walk.objects[0];
+  const walk = newWalk(trialCopier());
+  const copy = complete(value, walk);
   return { copy, bytes: walk.bytes, again: copierOf(copy, walk) };
+}
+
+/** Returns the `again` of `measuredCopyOf`, or undefined if the value cannot be copied or one of its getters throws. */
+export function copierIfPossible(value: unknown): (() => unknown) | undefined {
+  try {
+    return measuredCopyOf(value).again;
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -116,22 +141,78 @@ function fillSet(set: Set<unknown>, items: readonly unknown[]): void {
   for (const item of items) set.add(item);
 }
 
-/** Returns the offset of the value's copy, or undefined if it needs none. */
+/** Copies the value and all that it holds. */
+function complete(value: unknown, walk: Walk): unknown {
+  const { objects, pending } = walk;
+  const at = copied(value, walk);
+  for (const [holder, name, place] of pending) {
+    walk.place = place;
+    const copy = objects[holder] as Properties;
+    const held = copied(copy[name], walk);
+    if (held === undefined) continue;
+    copy[name] = objects[held];
+    walk.links.push(holder, name, held);
+  }
+  for (const [target, contents, fill] of walk.fills) fill(objects[target] as never, objects[contents] as never);
+  for (const check of walk.checks) check();
+  return at === undefined ? value : objects[at];
+}
+
+function newWalk(isCopyable: Walk['isCopyable']): Walk {
+  const lists = { objects: [], clones: [], links: [], fills: [], pending: [], checks: [] };
+  return { ...lists, known: new Map(), constants: new Map(), isCopyable, place: {}, bytes: 0 };
+}
+
+/** The trials share what they have visited, because each row of a result may lead to all others. */
+function trialCopier(): Walk['isCopyable'] {
+  let earlier: Walk | undefined;
+  const verdicts = new Map<object, boolean>();
+  return (value, place) =>
+    verdicts.getOrInsertComputed(value, () => {
+      const trial = (earlier = { ...(earlier ?? newWalk(() => false)), fills: [], pending: [], checks: [], place });
+      try {
+        complete(value, trial);
+      } catch {
+        // Any error counts, because the getters of a driver's state may throw.
+        earlier = undefined;
+      }
+      return earlier !== undefined;
+    });
+}
+
+function bytesOf(value: unknown): number {
+  return typeof value === 'string' ? slotBytes + 2 * value.length : slotBytes;
+}
+
+function isConstant(value: object, walk: Walk): boolean {
+  if (!Object.isFrozen(value)) return false;
+  if (!walk.constants.has(value))
+    for (const held of findConstants(value, walk.constants))
+      walk.bytes += bytesOf(held) + (typeof held === 'object' ? objectBytes : 0);
+  return walk.constants.get(value) === true;
+}
+
+/** Starts to copy a value. Returns the offset of its copy, or undefined if it needs none. */
 function copied(value: unknown, walk: Walk): number | undefined {
-  walk.bytes += typeof value === 'string' ? slotBytes + 2 * value.length : slotBytes;
-  if (typeof value === 'function' && walk.within !== undefined && !walk.known.has(value))
-    throw new UncopyableError(`${walk.within} holds a function`);
-  if (typeof value !== 'object' || value === null) return undefined;
+  const { within, rejectsObjectIds } = walk.place;
+  walk.bytes += bytesOf(value);
+  if (typeof value === 'function' && within !== undefined && !walk.known.has(value))
+    throw new UncopyableError(`${within} holds a function`);
+  if (typeof value !== 'object' || value === null || isConstant(value, walk)) return undefined;
   const prototype = prototypeOf(value);
   const before = walk.known.get(value);
   // A document's `ObjectId` must be rejected even if it has already been copied outside the document.
-  if (before !== undefined && !(walk.rejectsObjectIds && isObjectIdPrototype(Object(prototype)))) return before;
+  if (before !== undefined && !(rejectsObjectIds && isObjectIdPrototype(Object(prototype)))) return before;
   const at = walk.objects.length;
   if (Array.isArray(value)) copyArray(value, prototype, walk);
   else if (prototype === null || isRoot(prototype)) copyPlainObject(value, prototype, walk);
   else if (copyNative(value, prototype, walk) === undefined) copyInstance(value, prototype, walk);
-  if (Object.hasOwn(value, 'toJSON') && !Object.hasOwn(walk.objects[at] as object, 'toJSON'))
-    throw new UncopyableError(`${walk.within ?? 'an object'} has a toJSON function that a copy would lack`);
+  else addPropertiesOfNative(at, value, walk);
+  if (Object.hasOwn(value, 'toJSON'))
+    walk.checks.push(() => {
+      if (!Object.hasOwn(walk.objects[at] as object, 'toJSON'))
+        throw new UncopyableError(`${within ?? 'an object'} has a toJSON function that a copy would lack`);
+    });
   return at;
 }
 
@@ -143,26 +224,22 @@ function add<T>(value: T, how: Clone<T>, walk: Walk, copy = how(value)): number 
   return walk.objects.push(copy) - 1;
 }
 
-/** Replaces a property of a shallow copy with a deep copy. */
+/** Lets `complete` replace a property of a shallow copy with a deep copy. */
 function link(holder: number, name: PropertyKey, walk: Walk): void {
-  const copy = walk.objects[holder] as Properties;
-  const held = copied(copy[name], walk);
+  const held = (walk.objects[holder] as Properties)[name];
   if (typeof name === 'string') walk.bytes += name.length;
-  if (held === undefined) return;
-  copy[name] = walk.objects[held];
-  walk.links.push(holder, name, held);
+  if (typeof held === 'object' || typeof held === 'function') walk.pending.push([holder, name, walk.place]);
+  else walk.bytes += bytesOf(held);
 }
 
 function addContents(target: number, contents: object, fill: Fill, walk: Walk): number {
-  const at = copied(contents, walk) as number;
-  fill(walk.objects[target] as never, walk.objects[at] as never);
-  walk.fills.push([target, at, fill]);
+  walk.fills.push([target, copied(contents, walk) as number, fill]);
   return target;
 }
 
 /** A result set can have a class, and properties such as a total count, besides its rows. */
 function copyArray(value: unknown[], prototype: object | null, walk: Walk): void {
-  const ownNames = Object.getOwnPropertyNames(value);
+  const ownNames = namesOf(value);
   const names = ownNames.slice(ownNames.lastIndexOf('length') + 1);
   const isSubclass = prototype !== null && !isBuiltInBase(prototype);
   const losesClass = isSubclass && hasPrivateState(prototype);
@@ -193,11 +270,22 @@ function addProperties(target: number, value: object, names: readonly PropertyKe
   const descriptors = names.flatMap((name) => {
     const enumerable = Object.prototype.propertyIsEnumerable.call(value, name);
     const property: unknown = Reflect.get(value, name);
-    // Drivers hide their own state in objects that are not enumerable.
-    if (!enumerable && typeof name === 'string' && Object(property) === property) return [];
+    // Drivers hide their connections in such properties, and a function may be bound to the original.
+    const isHidden = !enumerable && typeof name === 'string' && Object(property) === property;
+    if (isHidden && (typeof property === 'function' || !walk.isCopyable(property as object, walk.place))) return [];
     return [[name, { value: property, enumerable, configurable: true, writable: true }] as const];
   });
   addContents(target, Object.fromEntries(descriptors), Object.defineProperties, walk);
+}
+
+function addPropertiesOfNative(target: number, value: object, walk: Walk): void {
+  const copy = walk.objects[target] as object;
+  // Listing the names of a buffer would list every index.
+  if (types.isTypedArray(value) && isDeepStrictEqual(value, copy)) return;
+  const names = namesOf(value).filter((name) => !Object.hasOwn(copy, name));
+  if (names.length === 0) return;
+  walk.place = { ...walk.place, within: walk.place.within ?? `an instance of ${value.constructor.name}` };
+  addProperties(target, value, names, walk);
 }
 
 /**
@@ -221,14 +309,13 @@ function copyNative(value: object, prototype: object, walk: Walk): number | unde
 }
 
 function copyInstance(value: object, prototype: object, walk: Walk): void {
-  const { within: outer, rejectsObjectIds } = walk;
+  const { within: outer, rejectsObjectIds = false } = walk.place;
   const within = outer ?? `an instance of ${(prototype as { constructor?: { name?: string } }).constructor?.name}`;
   if (value instanceof EventEmitter) throw new UncopyableError(`${within} is or holds an event emitter`);
-  const seemsPrivate = hasPrivateState(prototype);
+  const seemsPrivate = hasHiddenState(value);
   if (seemsPrivate && (rejectsObjectIds || !isObjectIdPrototype(prototype)))
     throw new UncopyableError(`${within} has private state`);
-  walk.within = within;
-  walk.rejectsObjectIds ||= isMongooseDocument(value);
+  walk.place = { within, rejectsObjectIds: rejectsObjectIds || isMongooseDocument(value) };
   const names = namesOf(value);
   let isOrdinary = true;
   for (const name of names) {
@@ -241,39 +328,8 @@ function copyInstance(value: object, prototype: object, walk: Walk): void {
   const at = add(value, isOrdinary ? clone.instance : clone.emptyInstance, walk);
   if (isOrdinary) for (const name of names) link(at, name, walk);
   else addContents(at, Object.getOwnPropertyDescriptors(value), Object.defineProperties, walk);
-  if (seemsPrivate && !hasSameObjectId(value, walk.objects[at] as object))
-    throw new UncopyableError(`${within} has private state`);
-  walk.within = outer;
-  walk.rejectsObjectIds = rejectsObjectIds;
-}
-
-const privateStateByPrototype = new WeakMap<object, boolean>();
-
-/**
- * Matches private state in the source text of a class, which is the only place where it can be detected. It appears as
- * `.#name`, as the helper calls that compilers generate for that syntax, or as a WeakMap lookup.
- */
-const privateNames = /\.#[\p{ID_Start}$_]|_classPrivate|_class_private|__private[GS]et|\.get\(this\)|\[native code\]/u;
-
-export function hasPrivateState(prototype: object): boolean {
-  const known = privateStateByPrototype.get(prototype);
-  if (known !== undefined) return known;
-  // A built-in iterator has no constructor.
-  const code = ['constructor', 'next'].map((name): unknown => Object.getOwnPropertyDescriptor(prototype, name)?.value);
-  const parent = Object.getPrototypeOf(prototype) as object | null;
-  const found =
-    code.some((each) => typeof each === 'function' && privateNames.test(Function.prototype.toString.call(each))) ||
-    (parent !== null && !isBuiltInBase(parent) && hasPrivateState(parent));
-  privateStateByPrototype.set(prototype, found);
-  return found;
-}
-
-/** Whether this is `Object.prototype` or `Array.prototype`, which is itself an array. */
-function isBuiltInBase(prototype: object): boolean {
-  return Array.isArray(prototype) || isRoot(prototype);
-}
-
-/** Whether this is `Object.prototype`, of this realm or of another one. */
-function isRoot(prototype: object): boolean {
-  return Object.getPrototypeOf(prototype) === null;
+  if (seemsPrivate)
+    walk.checks.push(() => {
+      if (!hasSameObjectId(value, walk.objects[at] as object)) throw new UncopyableError(`${within} has private state`);
+    });
 }

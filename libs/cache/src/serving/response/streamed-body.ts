@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 
 import { StreamableFile } from '@nestjs/common';
 
-import { ownBytes } from './copy.js';
+import { copierIfPossible, ownBytes } from './copy.js';
 
 /** A response body that can be read only once: a file or a stream. */
 export type StreamedBody = StreamableFile | Readable;
@@ -34,12 +34,13 @@ export class BufferedStream {
   constructor(
     private readonly chunks: readonly (string | Uint8Array)[],
     private readonly like: StreamedBody,
+    private readonly withSource = rebuilderOf(like) as Rebuilder,
   ) {}
 
   /** Returns a new stream or `StreamableFile`, whichever the route handler returned, with the buffered bytes. */
   again(): StreamedBody {
     const stream = sourceOf(this.like);
-    return withSource(this.like, Readable.from(this.chunks, { objectMode: stream.readableObjectMode }));
+    return this.withSource(Readable.from(this.chunks, { objectMode: stream.readableObjectMode }));
   }
 
   /** The bytes that a client receives, however they were split into chunks, and the headers of a `StreamableFile`. */
@@ -54,12 +55,16 @@ export class BufferedStream {
 }
 
 /**
- * Buffers the body and returns a `BufferedStream`, if it is no longer than `bytesMax`. Otherwise, this function returns
+ * Buffers the body and returns a `BufferedStream`, if it can be copied and is no longer than `bytesMax`. Otherwise, this function returns
  * a body to send uncached, which starts with the chunks that were already read. If the stream has failed, that body
  * fails in the same place, because the framework cannot receive an error that has already been emitted.
  */
 export async function bufferStream(body: StreamedBody, bytesMax: number): Promise<BufferedStream | StreamedBody> {
+  const withSource = rebuilderOf(body);
+  if (withSource === undefined) return body;
   const stream = sourceOf(body);
+  const resumed = (read: readonly unknown[]): StreamedBody =>
+    withSource(Readable.from(joined(read, stream), { objectMode: stream.readableObjectMode }));
   const announced = body instanceof StreamableFile ? (body.getHeaders().length ?? 0) : 0;
   if (announced > bytesMax || stream.destroyed) return body;
   const chunks: (string | Uint8Array)[] = [];
@@ -68,7 +73,7 @@ export async function bufferStream(body: StreamedBody, bytesMax: number): Promis
     const chunk: unknown = stream.read();
     if (chunk === null) {
       if (!stream.readableEnded && !stream.destroyed && stream.errored === null && (await hasMore(stream))) continue;
-      return stream.readableEnded ? new BufferedStream(chunks, body) : resumed(body, chunks);
+      return stream.readableEnded ? new BufferedStream(chunks, body, withSource) : resumed(chunks);
     }
     const isText = typeof chunk === 'string';
     if (isText || chunk instanceof Uint8Array) {
@@ -77,13 +82,8 @@ export async function bufferStream(body: StreamedBody, bytesMax: number): Promis
       if (bytes <= bytesMax) continue;
       chunks.pop();
     }
-    return resumed(body, [...chunks, chunk]);
+    return resumed([...chunks, chunk]);
   }
-}
-
-function resumed(body: StreamedBody, chunks: readonly unknown[]): StreamedBody {
-  const stream = sourceOf(body);
-  return withSource(body, Readable.from(joined(chunks, stream), { objectMode: stream.readableObjectMode }));
 }
 
 async function* joined(chunks: readonly unknown[], rest: Readable): AsyncGenerator<unknown, void> {
@@ -107,7 +107,24 @@ function sourceOf(body: StreamedBody): Readable {
   return body instanceof StreamableFile ? body.getStream() : body;
 }
 
-function withSource(like: StreamedBody, source: Readable): StreamedBody {
-  if (!(like instanceof StreamableFile)) return source;
-  return new StreamableFile(source, like.options).setErrorHandler(like.errorHandler).setErrorLogger(like.errorLogger);
+/** Returns a body like the original, with another source. */
+type Rebuilder = (source: Readable) => StreamedBody;
+
+/** The fields that hold a file's source and its error handlers. Its options and a subclass's fields are copied. */
+const rebuiltFields = Object.keys(new StreamableFile(Buffer.alloc(0))).filter((name) => name !== 'options');
+
+/** Returns undefined for a subclass that has hidden state, or that transforms its source. */
+function rebuilderOf(like: StreamedBody): Rebuilder | undefined {
+  if (!(like instanceof StreamableFile)) return (source) => source;
+  if (like.getStream !== StreamableFile.prototype.getStream) return undefined;
+  const { errorHandler, errorLogger } = like;
+  const fields: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(like);
+  for (const name of rebuiltFields) delete fields[name];
+  const again = copierIfPossible(Object.create(Object.getPrototypeOf(like) as object, fields));
+  if (again === undefined) return undefined;
+  return (source) => {
+    const copy = again() as StreamableFile;
+    const rebuilt = new StreamableFile(source, copy.options).setErrorHandler(errorHandler).setErrorLogger(errorLogger);
+    return Object.assign(copy, rebuilt);
+  };
 }

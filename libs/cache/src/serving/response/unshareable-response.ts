@@ -9,7 +9,7 @@ export const unshareableReasons = {
   status: 'the method changes the status',
   header: 'the method changes a header that storeHeaders does not list',
   locals: 'the method changes the request, res.locals, an argument or an async store, which other code may read',
-  body: 'it is a stream that failed, is longer than streamBytesMax, or cannot be read twice',
+  body: 'it is a stream that failed, is longer than streamBytesMax, or cannot be copied or read twice',
   uncopyable: 'it contains an object that cannot be copied',
   ended: 'the request ended before the method returned',
   head: 'the method returned no body for HEAD, and GET may need one',
