@@ -52,7 +52,7 @@ export const moduleMutants = mutantsIn(
       edits: [
         [
           'invalidation/invalidation.controller.js',
-          'const applied = this.cache.invalidate(key, version);',
+          'const applied = outsideScopes(() => this.cache.invalidate(key, version));',
           "this.cache.runtime.scheduler.after(1, () => this.cache.invalidate(key, version)); const applied = 'raised';",
         ],
       ],
