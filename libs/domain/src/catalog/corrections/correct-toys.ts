@@ -85,7 +85,11 @@ export class CorrectToys {
 
   /** Proposes a toy's update or removal. The same entry upgrades the log format, so no upgrade happens without one. */
   private async propose(correction: Correction | Delivery, options: ProposeOptions): Promise<CorrectionOutcome> {
-    const { result, replayed } = await this.prices.proposeChange(commandFor(correction), options);
+    // Only the correction identifies a retry, because the command also has limits that a release may change.
+    const { result, replayed } = await this.prices.proposeChange(commandFor(correction), {
+      ...options,
+      replayIfDifferent: true,
+    });
     if (result.kind !== 'correction') throw new Error(`A correction had a result of the kind ${result.kind}.`);
     return isDeepStrictEqual(result.correction, correction) ? { ...result.verdict, replayed } : { kind: 'key_reused' };
   }

@@ -1,9 +1,11 @@
 import type { Entry, Snapshot } from '@quorumkit/raft';
+import type { RecordedOutcome } from '../../primitives/errors/leader-errors.js';
 import { decodeCommand } from './command-envelope.js';
+import { fingerprintOf } from './command-fingerprint.js';
 import { commandsOf, LaterCommandError } from './later-command.js';
 import { type LogTime, advanceLogTime, advanceToWallClock, beforeTheFirstEntry } from './log-time.js';
 import { MissingStateMachineError } from './no-state-machine.js';
-import { type RecordedOutcome, type RecordedResultRow, ResultTable } from './result-table.js';
+import { type RecordedResult, type RecordedResultRow, ResultTable } from './result-table.js';
 import { HeldParts } from '../snapshots/held-parts.js';
 import { jsonPieces } from './json-pieces.js';
 import type { CommittedEntry, StateMachine } from './state-machine.js';
@@ -12,9 +14,14 @@ import { TextBytes } from './text-bytes.js';
 export type Applied =
   /** The entry is not a command, so the state machine did not receive it. */
   | { readonly kind: 'internal' }
-  | { readonly kind: 'command'; readonly entry: CommittedEntry; readonly outcome: RecordedOutcome }
+  | {
+      readonly kind: 'command';
+      readonly entry: CommittedEntry;
+      readonly outcome: RecordedOutcome;
+      readonly fingerprint?: string;
+    }
   /** A command with the same idempotency key was applied before, so the state machine did not receive this one. */
-  | { readonly kind: 'replayed'; readonly index: number; readonly term: number; readonly outcome: RecordedOutcome };
+  | ({ readonly kind: 'replayed' } & RecordedResult);
 
 /**
  * The replicated state of a `GroupExtension`. `AppliedState` has no default for it, because a process that compacted or
@@ -102,8 +109,7 @@ export class AppliedState {
     const time = this.logTime;
     this.results.expire(time);
     const earlier = key === undefined ? undefined : this.results.get(key);
-    if (earlier !== undefined)
-      return { kind: 'replayed', index: earlier.index, term: earlier.term, outcome: earlier.outcome };
+    if (earlier !== undefined) return { kind: 'replayed', ...earlier };
 
     const committed: CommittedEntry = {
       index: entry.index,
@@ -112,9 +118,12 @@ export class AppliedState {
       command,
       ...(key !== undefined && { key }),
     };
+    if (key === undefined) return { kind: 'command', entry: committed, outcome: this.run(committed) };
+    // The fingerprint comes first, because the state machine may modify the command.
+    const fingerprint = fingerprintOf(command);
     const outcome = this.run(committed);
-    if (key !== undefined) this.results.record(key, { index: entry.index, term: entry.term, time, outcome });
-    return { kind: 'command', entry: committed, outcome };
+    this.results.record(key, { index: entry.index, term: entry.term, time, outcome, fingerprint });
+    return { kind: 'command', entry: committed, outcome, fingerprint };
   }
 
   /**

@@ -1,19 +1,25 @@
 import {
   ApplyError,
   IndeterminateError,
-  type LeaderError,
+  KeyReusedError,
+  LeaderError,
   type LeaderRef,
   ProposalRejectedError,
 } from '../../primitives/errors/leader-errors.js';
 import type { Applied } from './applied-state.js';
-import type { RecordedOutcome } from './result-table.js';
+import { fingerprintOf } from './command-fingerprint.js';
+import type { RecordedResult } from './result-table.js';
 import type { Outcome } from './replicated-log.js';
+
+type Settled = Omit<RecordedResult, 'time'>;
 
 interface Waiter {
   readonly resolve: (outcome: Outcome<unknown>) => void;
   readonly reject: (error: LeaderError) => void;
   deadline: number;
   readonly joined: boolean;
+  /** The caller's command, if it has an idempotency key. */
+  readonly commandJson: string | undefined;
   readonly startedAt: number;
 }
 
@@ -57,21 +63,21 @@ export class Flights {
   }
 
   /** Waits for the outcome of the in-flight proposal with the same key. Returns undefined if there is none. */
-  join(key: string, deadline: number): Promise<Outcome<unknown>> | undefined {
+  join(key: string, deadline: number, commandJson: string): Promise<Outcome<unknown>> | undefined {
     const flight = this.byKey.get(key);
-    return flight === undefined ? undefined : this.wait(flight, deadline, true);
+    return flight === undefined ? undefined : this.wait(flight, deadline, true, commandJson);
   }
 
   /** Registers a new proposal. The returned `id` identifies it until it is settled. */
   begin(
     key: string | undefined,
     deadline: number,
-    { isInternal = false }: { readonly isInternal?: boolean } = {},
+    { isInternal = false, commandJson }: { readonly isInternal?: boolean; readonly commandJson?: string } = {},
   ): { readonly id: number; readonly outcome: Promise<Outcome<unknown>> } {
     const flight: Flight = { id: ++this.lastId, key, isInternal, waiters: [], place: undefined };
     this.byId.set(flight.id, flight);
     if (key !== undefined) this.byKey.set(key, flight);
-    return { id: flight.id, outcome: this.wait(flight, deadline, false) };
+    return { id: flight.id, outcome: this.wait(flight, deadline, false, commandJson) };
   }
 
   appended(id: number, index: number, term: number): void {
@@ -92,7 +98,9 @@ export class Flights {
     const flight = this.byIndex.get(index);
     if (flight === undefined) return;
     if (flight.isInternal && flight.place?.term === term) {
-      this.settle(flight, (waiter) => this.response(waiter, index, term, { kind: 'done', result: undefined }, false));
+      this.settle(flight, (waiter) =>
+        this.respond(waiter, { index, term, outcome: { kind: 'done', result: undefined } }, false),
+      );
       return;
     }
     if (flight.place?.term !== term || applied.kind === 'internal') {
@@ -104,10 +112,9 @@ export class Flights {
       this.settle(flight, (waiter) => this.reject(waiter, error));
       return;
     }
-    const { index: outcomeIndex, term: outcomeTerm } = applied.kind === 'command' ? applied.entry : applied;
-    this.settle(flight, (waiter) =>
-      this.response(waiter, outcomeIndex, outcomeTerm, applied.outcome, applied.kind === 'replayed' || waiter.joined),
-    );
+    const { outcome, fingerprint } = applied;
+    const first = applied.kind === 'command' ? { index, term, outcome, fingerprint } : applied;
+    this.settle(flight, (waiter) => this.respond(waiter, first, applied.kind === 'replayed' || waiter.joined));
   }
 
   /**
@@ -156,22 +163,23 @@ export class Flights {
     this.settle(flight, (waiter) => this.reject(waiter, error));
   }
 
-  private wait(flight: Flight, deadline: number, joined: boolean): Promise<Outcome<unknown>> {
+  private wait(flight: Flight, deadline: number, joined: boolean, commandJson?: string): Promise<Outcome<unknown>> {
     this.waiting++;
     this.earliestDeadline = Math.min(this.earliestDeadline, deadline);
     return new Promise((resolve, reject) =>
-      flight.waiters.push({ resolve, reject, deadline, joined, startedAt: this.now() }),
+      flight.waiters.push({ resolve, reject, deadline, joined, commandJson, startedAt: this.now() }),
     );
   }
 
-  private response(waiter: Waiter, index: number, term: number, outcome: RecordedOutcome, replayed: boolean): void {
+  private respond(waiter: Waiter, first: Settled, replayed: boolean): void {
     const durationMs = this.now() - waiter.startedAt;
-    if (outcome.kind === 'done') {
-      this.ended(replayed ? 'replayed' : 'committed', durationMs);
-      waiter.resolve({ index, term, result: outcome.result, replayed });
+    const response = responseTo(first, replayed, waiter.commandJson);
+    if (response instanceof LeaderError) {
+      this.ended(response instanceof ApplyError ? 'failed' : 'rejected', durationMs);
+      waiter.reject(response);
     } else {
-      this.ended('failed', durationMs);
-      waiter.reject(new ApplyError(index, term, outcome.errorName, outcome.errorMessage, replayed));
+      this.ended(replayed ? 'replayed' : 'committed', durationMs);
+      waiter.resolve(response);
     }
   }
 
@@ -200,13 +208,20 @@ function unknownOutcome(flight: Flight, why: IndeterminateError['why'], leader: 
   return new IndeterminateError(flight.place.index, flight.place.term, why, leader);
 }
 
-/** Returns the stored outcome for an idempotency key whose command has already been applied. */
-export function recordedResult(recorded: {
-  readonly index: number;
-  readonly term: number;
-  readonly outcome: RecordedOutcome;
-}): Promise<Outcome<unknown>> {
-  const { index, term, outcome } = recorded;
-  if (outcome.kind === 'done') return Promise.resolve({ index, term, result: outcome.result, replayed: true });
-  return Promise.reject(new ApplyError(index, term, outcome.errorName, outcome.errorMessage, true));
+/**
+ * Returns the stored outcome for an idempotency key whose command has already been applied.
+ *
+ * @param commandJson - If it is given and differs from that command, the promise rejects with a `KeyReusedError`.
+ */
+export function recordedResult(first: Settled, commandJson?: string): Promise<Outcome<unknown>> {
+  const response = responseTo(first, true, commandJson);
+  return response instanceof LeaderError ? Promise.reject(response) : Promise.resolve(response);
+}
+
+function responseTo(first: Settled, replayed: boolean, commandJson?: string): Outcome<unknown> | LeaderError {
+  const { index, term, outcome, fingerprint } = first;
+  if (replayed && commandJson && fingerprint && fingerprint !== fingerprintOf(JSON.parse(commandJson)))
+    return new KeyReusedError(outcome.kind === 'done', { index, term, outcome });
+  if (outcome.kind === 'done') return { index, term, result: outcome.result, replayed };
+  return new ApplyError(index, term, outcome.errorName, outcome.errorMessage, replayed);
 }

@@ -1,5 +1,5 @@
 import type { Observable } from 'rxjs';
-import { BackpressureError, ProposalRejectedError } from '../../primitives/errors/leader-errors.js';
+import { BackpressureError, KeyReusedError, ProposalRejectedError } from '../../primitives/errors/leader-errors.js';
 import { inSpan, isTracing } from '../../primitives/tracing.js';
 import type { LeaderCalls } from '../observing/leader-calls.js';
 import { type GroupReplica, requireOpen } from '../runtime/group-replica.js';
@@ -44,7 +44,8 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
       const outcome =
         this.leader()?.propose(replica, toJson(command), options, this.deadline(options.deadline)) ??
         this.begin(replica, command, options);
-      return outcome as Promise<Outcome<R>>;
+      // The option is applied here, because a leader of 0.11.0 rejects an observer's request with an unknown field.
+      return (options.replayIfDifferent === true ? outcome.catch(replayFirst) : outcome) as Promise<Outcome<R>>;
     } catch (error) {
       return Promise.reject(error as Error);
     }
@@ -116,15 +117,19 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
     if (replica.applier.backlog >= limits.applyBacklogMax)
       throw new BackpressureError('applyBacklogMax', limits.applyBacklogMax);
 
-    const earlier = key === undefined ? undefined : (flights.join(key, deadline) ?? recordedOutcome(replica, key));
+    const commandJson = toJson(command);
+    const earlier =
+      key === undefined
+        ? undefined
+        : (flights.join(key, deadline, commandJson) ?? recordedOutcome(replica, key, commandJson));
     if (earlier !== undefined) return earlier;
-    const data = encodeCommand({ stamp: replica.timeStamps.stamp(), key, commandJson: toJson(command), needs });
+    const data = encodeCommand({ stamp: replica.timeStamps.stamp(), key, commandJson, needs });
     if (data.length > limits.commandBytesMax)
       throw new ProposalRejectedError(
         'tooLarge',
         `it has ${data.length} bytes, but at most ${limits.commandBytesMax} are allowed (limits.commandBytesMax).`,
       );
-    const flight = flights.begin(key, deadline);
+    const flight = flights.begin(key, deadline, key === undefined ? undefined : { commandJson });
     replica.enqueue(flight.id, data);
     return flight.outcome;
   }
@@ -134,9 +139,18 @@ function describeOutcome({ index, term, replayed }: Outcome<unknown>): Record<st
   return { 'leader.index': index, 'leader.term': term, 'leader.replayed': replayed };
 }
 
-function recordedOutcome(replica: GroupReplica, key: string): Promise<Outcome<unknown>> | undefined {
+function recordedOutcome(
+  replica: GroupReplica,
+  key: string,
+  commandJson: string,
+): Promise<Outcome<unknown>> | undefined {
   const recorded = replica.state.results.get(key);
-  return recorded === undefined ? undefined : recordedResult(recorded);
+  return recorded === undefined ? undefined : recordedResult(recorded, commandJson);
+}
+
+function replayFirst(error: unknown): Promise<Outcome<unknown>> {
+  if (error instanceof KeyReusedError && error.first !== undefined) return recordedResult(error.first);
+  throw error;
 }
 
 function toJson(command: unknown): string {

@@ -5,14 +5,19 @@ import type { CommittedEntry } from './state-machine.js';
 export interface ProposeOptions {
   /**
    * An idempotency key of 1–255 visible ASCII characters. If a command with this key has already been applied, the
-   * proposal returns the first result with `replayed: true` and is not applied again. Never use one key for different
-   * commands.
+   * proposal returns the first result with `replayed: true` and is not applied again. A different command is rejected
+   * with a `KeyReusedError`. Commands are compared as JSON, in which the order of an object's keys does not count.
    *
    * The group remembers a key across restarts and leader changes for `limits.resultTtlMs`, measured by the log's clock
    * (`CommittedEntry.time`). The default of 25 h lasts at least 24 real hours, whatever the wall clocks show. At most
    * `limits.resultsMax` keys are remembered.
    */
   readonly key?: string;
+  /**
+   * If true, a different command under a used `key` counts as a retry, and returns the first result. Set it if each
+   * attempt puts a fresh time or id into the command. Defaults to false.
+   */
+  readonly replayIfDifferent?: boolean;
   /**
    * A point in time in ms, on the scale of `performance.now()`. Defaults to `limits.deadlineMs` (5 s) after the call.
    */
@@ -79,6 +84,7 @@ export abstract class ReplicatedLog<C = unknown, R = unknown> {
    * @throws `NotLeaderError`, `BackpressureError` or `ProposalRejectedError` if the command was not accepted. It had no
    * effect, so a retry is safe.
    * @throws `ApplyError` if the state machine's `apply` method threw for this command.
+   * @throws `KeyReusedError` if the `key` was used for a different command, or its result has been evicted.
    * @throws `IndeterminateError` if the command was appended but its outcome is unknown. Retry only with the same
    * `key`.
    */

@@ -1,8 +1,4 @@
-/** The outcome of applying a command. It is the same on every replica. */
-export type RecordedOutcome =
-  | { readonly kind: 'done'; readonly result: unknown }
-  /** The state machine's `apply` method threw for this command. */
-  | { readonly kind: 'failed'; readonly errorName: string; readonly errorMessage: string };
+import type { RecordedOutcome } from '../../primitives/errors/leader-errors.js';
 
 export interface RecordedResult {
   readonly index: number;
@@ -10,6 +6,8 @@ export interface RecordedResult {
   /** The replicated log's clock (`CommittedEntry.time`) when the command was applied, in ms. */
   readonly time: number;
   readonly outcome: RecordedOutcome;
+  /** Identifies the command. The snapshots of 0.11.0 and earlier lack it, and any command then counts as a retry. */
+  readonly fingerprint?: string | undefined;
 }
 
 export type RecordedResultRow = readonly [
@@ -18,6 +16,7 @@ export type RecordedResultRow = readonly [
   term: number,
   time: number,
   outcome: RecordedOutcome,
+  fingerprint?: string,
 ];
 
 /**
@@ -54,12 +53,15 @@ export class ResultTable {
   }
 
   rows(): RecordedResultRow[] {
-    return [...this.results].map(([key, { index, term, time, outcome }]) => [key, index, term, time, outcome] as const);
+    return Array.from(this.results, ([key, { index, term, time, outcome, fingerprint }]) =>
+      fingerprint === undefined ? [key, index, term, time, outcome] : [key, index, term, time, outcome, fingerprint],
+    );
   }
 
   replaceBy(rows: readonly RecordedResultRow[]): void {
     this.results.clear();
-    for (const [key, index, term, time, outcome] of rows) this.results.set(key, { index, term, time, outcome });
+    for (const [key, index, term, time, outcome, fingerprint] of rows)
+      this.results.set(key, { index, term, time, outcome, fingerprint });
     this.byAge = this.results.keys();
     this.oldest = undefined;
   }

@@ -54,6 +54,7 @@ export function publicMessage(error: LeaderError): string {
     // These errors describe the call or the state machine's decision, and never quote a server.
     case 'PROPOSAL_REJECTED':
     case 'APPLY_FAILED':
+    case 'KEY_REUSED':
     case 'BACKPRESSURE':
     case 'STALE_FENCE':
     case 'IMPLAUSIBLE_FENCE':

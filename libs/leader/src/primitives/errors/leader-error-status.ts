@@ -21,6 +21,7 @@ export function leaderErrorStatus(error: Pick<LeaderError, 'code'>): number {
     case 'UNKNOWN_JOB':
       return 404;
     case 'APPLY_FAILED':
+    case 'KEY_REUSED':
       return 422;
     case 'INDETERMINATE':
     case 'DEADLINE_EXCEEDED':

@@ -4,12 +4,19 @@ export interface LeaderRef {
   readonly url: string;
 }
 
+/** @internal The outcome of applying a command. It is the same on every replica. */
+export type RecordedOutcome =
+  | { readonly kind: 'done'; readonly result: unknown }
+  /** The state machine's `apply` method threw for this command. */
+  | { readonly kind: 'failed'; readonly errorName: string; readonly errorMessage: string };
+
 /** The values of `LeaderError.code`. */
 export type LeaderErrorCode =
   | 'NOT_LEADER'
   | 'NO_LEADER'
   | 'PROPOSAL_REJECTED'
   | 'APPLY_FAILED'
+  | 'KEY_REUSED'
   | 'INDETERMINATE'
   | 'BACKPRESSURE'
   | 'STALE_FENCE'
@@ -142,6 +149,33 @@ export class ApplyError extends LeaderError {
     readonly replayed: boolean,
   ) {
     super(`The state machine rejected the command at index ${index} (term ${term}): ${errorName}: ${errorMessage}`);
+  }
+}
+
+/**
+ * An earlier command with this idempotency key has been committed, and its result cannot be replayed. Either it differs
+ * from this command, or its result was evicted (`limits.resultsMax`). This call wrote nothing. HTTP 422.
+ */
+export class KeyReusedError extends LeaderError {
+  override readonly name = 'KeyReusedError';
+  readonly code = 'KEY_REUSED';
+  readonly definite = true;
+  /** What `apply` returned for the key's first command. It is undefined if `apply` threw or the result was evicted. */
+  readonly result: unknown;
+
+  constructor(
+    /** Whether the key's first command has taken effect. It is false only if `apply` threw for that command. */
+    readonly hasTakenEffect: boolean,
+    /** @internal Undefined if the result was evicted. */
+    readonly first?: { readonly index: number; readonly term: number; readonly outcome: RecordedOutcome },
+  ) {
+    super(
+      `The first command with this idempotency key ${hasTakenEffect ? 'has taken effect' : 'was rejected by the state machine'}, and this one was not applied. ` +
+        (first === undefined
+          ? 'The first result has been evicted (limits.resultsMax). Use a new key only for a new command.'
+          : `It differs from the first, at index ${first.index}. Use a new key for a new command. If a retry contains a fresh time or id, propose it with replayIfDifferent.`),
+    );
+    this.result = first?.outcome.kind === 'done' ? first.outcome.result : undefined;
   }
 }
 
