@@ -1,4 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
+import { KeyReusedError } from '@quorumkit/leader';
 import {
   correctedQuantityMax,
   removedProductsMax,
@@ -41,6 +42,7 @@ export class CorrectionsService {
     const outcome = await this.correctToys
       .correct(correction, request.key, operatorDeadline())
       .catch((error: unknown) => {
+        if (error instanceof KeyReusedError) throw new ProblemError('key-reused', error.message);
         throw toRetryableProblem('The correction was not applied', error, this.leadership);
       });
     if (outcome.kind !== 'corrected') throw this.problemOf(outcome, request);

@@ -147,6 +147,8 @@ describe('a one-off script that starts the module of an already running applicat
       const again = await log.propose({ add: 4 }, { key: 'seed' });
 
       expect([atStart, result, again.replayed, counter.total]).toEqual([3, 7, true, 7]);
+      await expect(log.propose({ add: 5 }, { key: 'seed' })).rejects.toMatchObject({ code: 'KEY_REUSED', result: 7 });
+      expect(await log.propose({ add: 5 }, { key: 'seed', replayIfDifferent: true })).toEqual(again);
       await expect(log.propose({ add: -1 })).rejects.toThrow(ApplyError);
       await expect(log.propose({ add: -1 })).rejects.toMatchObject({
         errorName: 'RangeError',

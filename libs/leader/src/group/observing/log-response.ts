@@ -25,7 +25,10 @@ export function logBehind(after: number, { state, running }: GroupReplica): LogP
   const { appliedIndex } = state;
   const { firstLogIndex, term } = running.status();
   if (after + 1 < firstLogIndex)
-    return { snapshot: { index: appliedIndex, term, base64: state.snapshot().toString('base64') }, entries: [] };
+    return {
+      snapshot: { index: appliedIndex, term, base64: state.snapshot({ withEvicted: false }).toString('base64') },
+      entries: [],
+    };
   const entries: EntryRow[] = [];
   let bytes = 0;
   for (const { index, term: ofEntry, kind, data } of running.entriesOf(after + 1, appliedIndex + 1)) {

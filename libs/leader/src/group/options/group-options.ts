@@ -179,6 +179,9 @@ export interface GroupLimits {
    *
    * Each key uses heap memory, and that use briefly doubles while a snapshot is written. With the default, give the
    * process a heap of at least 128 MB (`--max-old-space-size=128`).
+   *
+   * A key whose result is evicted leaves a digest until `resultTtlMs` has passed, so that its retry is rejected with a
+   * `KeyReusedError`. A digest takes 18 bytes outside the heap, and up to 19 bytes of a snapshot.
    */
   readonly resultsMax: number;
   /**
@@ -187,6 +190,9 @@ export interface GroupLimits {
    *
    * Log time (`CommittedEntry.time`) may run fast or slow by one hour per day. The default of 25 h therefore lasts at
    * least 24 h by any leader's monotonic clock.
+   *
+   * At most two million keys beyond `resultsMax` fit into this time, which is about 23 per second with the defaults. The
+   * leader warns at 80 %. At the limit, it rejects new keys with a `BackpressureError` until old ones expire.
    */
   readonly resultTtlMs: number;
   /** The timeout in ms of a proposal, read or wait that has no `deadline`. Defaults to 5000. Range: 1–600000. */

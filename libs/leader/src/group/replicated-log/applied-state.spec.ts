@@ -45,7 +45,7 @@ describe('AppliedState, which applies committed log entries to the state machine
     const again = state.apply(entry(2, 'k', 1000));
 
     expect(first).toMatchObject({ kind: 'command', outcome: { kind: 'done', result: 1 } });
-    expect(again).toEqual({ kind: 'replayed', index: 1, term: 1, outcome: { kind: 'done', result: 1 } });
+    expect(again).toMatchObject({ kind: 'replayed', index: 1, term: 1, outcome: { kind: 'done', result: 1 } });
     expect(seen.map(({ index }) => index)).toEqual([1]);
   });
 

@@ -1,9 +1,10 @@
 import type { Entry, Snapshot } from '@quorumkit/raft';
 import type { RecordedOutcome } from '../../primitives/errors/leader-errors.js';
-import { decodeCommand } from './command-envelope.js';
+import { type CommandEnvelope, decodeCommand, tickIn } from './command-envelope.js';
 import { fingerprintOf } from './command-fingerprint.js';
+import { EvictedKeys, type StoredBlock } from './evicted-keys.js';
 import { commandsOf, LaterCommandError } from './later-command.js';
-import { type LogTime, advanceLogTime, advanceToWallClock, beforeTheFirstEntry } from './log-time.js';
+import { type LogTime, type TimeStamp, advanceLogTime, advanceToWallClock, beforeTheFirstEntry } from './log-time.js';
 import { MissingStateMachineError } from './no-state-machine.js';
 import { type RecordedResult, type RecordedResultRow, ResultTable } from './result-table.js';
 import { HeldParts } from '../snapshots/held-parts.js';
@@ -46,6 +47,8 @@ interface SnapshotContents {
   /** The term of the last entry that advanced the replicated clock (`logTime`), and how long its leader had led. */
   readonly leadership?: { readonly term: number; readonly ms: number };
   readonly results: readonly RecordedResultRow[];
+  /** The digests of evicted keys, and their clock. 0.11.0 ignores this field, and omits it from its snapshots. */
+  readonly evicted?: { readonly time: LogTime; readonly blocks: readonly StoredBlock[] };
   readonly state: unknown;
   /** The names of the byte arrays (`SnapshotParts`) that this snapshot refers to but does not contain. */
   readonly parts?: readonly string[];
@@ -61,11 +64,15 @@ export function partsOf(data: Uint8Array): readonly string[] {
 /**
  * The replicated state of one group: the application's state machine, log time, the results of commands with an
  * idempotency key, and the extension's state. Only `apply` and `restore` change it, so the log alone determines it.
+ * The exception is `evicted`, on which no other part depends.
  */
 export class AppliedState {
   readonly results: ResultTable;
+  readonly evicted: EvictedKeys;
   private index = 0;
   private time: LogTime = beforeTheFirstEntry;
+  /** The clock of `evicted`. It is log time, except that ticks (`encodeTick`) advance it too. */
+  private evictedTime: LogTime = beforeTheFirstEntry;
   private needs = 0;
 
   constructor(
@@ -75,6 +82,7 @@ export class AppliedState {
     private readonly held = new HeldParts(),
   ) {
     this.results = new ResultTable(limits);
+    this.evicted = new EvictedKeys(limits.resultTtlMs);
   }
 
   /** The state includes every entry up to and including this index. */
@@ -96,6 +104,8 @@ export class AppliedState {
     if (entry.index !== this.index + 1) throw new RangeError(`entry ${entry.index} cannot follow entry ${this.index}`);
     if (entry.kind !== 'command') {
       this.extension.apply(entry);
+      const tick = tickIn(entry);
+      if (tick !== undefined) this.ageEvicted(tick, entry.term);
       this.index = entry.index;
       return { kind: 'internal' };
     }
@@ -104,8 +114,8 @@ export class AppliedState {
     this.stopAtLater(entry.index, needs);
     this.index = entry.index;
     this.needs = Math.max(this.needs, needs);
-    this.time =
-      'term' in stamp ? advanceLogTime(this.time, stamp, entry.term) : advanceToWallClock(this.time, stamp.wallMs);
+    this.time = advance(this.time, stamp, entry.term);
+    this.ageEvicted(stamp, entry.term);
     const time = this.logTime;
     this.results.expire(time);
     const earlier = key === undefined ? undefined : this.results.get(key);
@@ -122,17 +132,28 @@ export class AppliedState {
     // The fingerprint comes first, because the state machine may modify the command.
     const fingerprint = fingerprintOf(command);
     const outcome = this.run(committed);
-    this.results.record(key, { index: entry.index, term: entry.term, time, outcome, fingerprint });
+    const oldest = this.results.record(key, { index: entry.index, term: entry.term, time, outcome, fingerprint });
+    if (oldest !== undefined) {
+      const [oldestKey, first] = oldest;
+      const hasTakenEffect = first.outcome.kind === 'done';
+      this.evicted.add(oldestKey, this.evictedTime.ms - (time - first.time), { hasTakenEffect });
+    }
     return { kind: 'command', entry: committed, outcome, fingerprint };
+  }
+
+  /** Drops the digests that would expire if the leader appended an entry with this stamp. */
+  expireEvicted(stamp: TimeStamp): void {
+    this.evicted.expire(advanceLogTime(this.evictedTime, stamp, stamp.term).ms);
   }
 
   /**
    * Encodes the state as a snapshot. With `keepsParts`, the state machine may put data into separately stored byte
-   * arrays (`SnapshotParts`), which stay in memory while the snapshot is in use.
+   * arrays (`SnapshotParts`), which stay in memory while the snapshot is in use. A process that never leads does not
+   * need `withEvicted`.
    */
-  snapshot({ keepsParts = false } = {}): Buffer {
+  snapshot({ keepsParts = false, withEvicted = true } = {}): Buffer {
     const collected = keepsParts ? this.held.collect() : undefined;
-    const data = Buffer.from(JSON.stringify(this.contents(collected)));
+    const data = Buffer.from(JSON.stringify(this.contents(collected, { withEvicted })));
     if (collected !== undefined) this.held.hold(data, collected.parts);
     return data;
   }
@@ -164,6 +185,8 @@ export class AppliedState {
     this.results.replaceBy(contents.results);
     this.extension.restore(contents);
     this.time = { ms: time, term: leadership?.term ?? 0, leadingMs: leadership?.ms ?? 0 };
+    this.evicted.replaceBy(contents.evicted?.blocks ?? [], reader);
+    this.evictedTime = contents.evicted?.time ?? this.time;
     this.index = snapshot.index;
     this.needs = needs;
   }
@@ -172,15 +195,22 @@ export class AppliedState {
     return this.stateMachine.digest?.();
   }
 
-  private contents(collected?: ReturnType<HeldParts['collect']>): SnapshotContents {
+  private ageEvicted(stamp: CommandEnvelope['stamp'], term: number): void {
+    this.evictedTime = advance(this.evictedTime, stamp, term);
+    this.evicted.expire(this.evictedTime.ms);
+  }
+
+  private contents(collected?: ReturnType<HeldParts['collect']>, { withEvicted = true } = {}): SnapshotContents {
     const { ms, term, leadingMs } = this.time;
     const state = this.stateMachine.snapshot(collected);
+    const blocks = withEvicted ? this.evicted.stored(collected) : [];
     const parts = [...(collected?.parts.keys() ?? [])];
     return {
       version: this.needs > 0 ? 4 : parts.length > 0 ? 3 : 2,
       time: ms,
       leadership: { term, ms: leadingMs },
       results: this.results.rows(),
+      ...(blocks.length > 0 && { evicted: { time: this.evictedTime, blocks } }),
       state,
       ...(parts.length > 0 && { parts }),
       ...(this.needs > 0 && { needs: this.needs }),
@@ -216,6 +246,10 @@ export class AppliedState {
         : { kind: 'failed', errorName: 'Error', errorMessage: String(error) };
     }
   }
+}
+
+function advance(before: LogTime, stamp: CommandEnvelope['stamp'], term: number): LogTime {
+  return 'term' in stamp ? advanceLogTime(before, stamp, term) : advanceToWallClock(before, stamp.wallMs);
 }
 
 function contentsOf(data: Uint8Array): SnapshotContents {

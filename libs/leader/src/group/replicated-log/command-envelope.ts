@@ -1,3 +1,4 @@
+import type { Entry } from '@quorumkit/raft';
 import { entryMemory } from '../../primitives/entry-memory.js';
 import type { TimeStamp } from './log-time.js';
 
@@ -70,6 +71,16 @@ export function decodeCommand(data: Uint8Array): CommandEnvelope {
     command: JSON.parse(bytes.toString('utf8', commandStart)) as unknown,
     needs: version === 3 ? bytes.readUInt32BE(26) : 0,
   };
+}
+
+/** Encodes the data of a `noop` entry that only records the time, which 0.11.0 ignores. */
+export function encodeTick(stamp: TimeStamp): Buffer {
+  return encodeCommand({ stamp, key: undefined, commandJson: '0' });
+}
+
+/** Returns the time stamp of an entry from `encodeTick`. The data of other `noop` entries is JSON. */
+export function tickIn({ kind, data }: Entry): CommandEnvelope['stamp'] | undefined {
+  return kind === 'noop' && data[0] === 2 ? decodeCommand(data).stamp : undefined;
 }
 
 /** Checks that the key consists of 1–255 visible ASCII characters. */

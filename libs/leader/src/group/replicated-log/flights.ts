@@ -41,6 +41,8 @@ interface Flight {
  * with a definite rejection, or with an `IndeterminateError` by its deadline.
  */
 export class Flights {
+  /** The index of the last entry whose callers timed out, so that `join` no longer finds its key. */
+  abandonedIndex = 0;
   private readonly byId = new Map<number, Flight>();
   private readonly byIndex = new Map<number, Flight>();
   private readonly byKey = new Map<string, Flight>();
@@ -139,6 +141,7 @@ export class Flights {
         const error = unknownOutcome(flight, 'deadlinePassed', undefined);
         for (const waiter of due) this.reject(waiter, error);
         if (flight.waiters.length === 0) this.forget(flight);
+        this.abandonedIndex = Math.max(this.abandonedIndex, flight.place?.index ?? 0);
       }
       for (const waiter of flight.waiters) earliest = Math.min(earliest, waiter.deadline);
     }

@@ -5,12 +5,15 @@ import type { LeaderCalls } from '../observing/leader-calls.js';
 import { type GroupReplica, requireOpen } from '../runtime/group-replica.js';
 import { encodeCommand, isIdempotencyKey } from './command-envelope.js';
 import { recordedResult } from './flights.js';
+import { KeyAdmission } from './key-admission.js';
 import { commandsOf } from './later-command.js';
 import { NoStateMachine } from './no-state-machine.js';
 import { type Outcome, type ProposeOptions, type ReadConsistency, ReplicatedLog } from './replicated-log.js';
 import type { CommittedEntry } from './state-machine.js';
 
 export class GroupLog<C, R> extends ReplicatedLog<C, R> {
+  private readonly keys = new KeyAdmission();
+
   /**
    * @param leader - On an observer, returns the client that forwards calls to the leader. On a member, returns
    * undefined.
@@ -118,11 +121,16 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
       throw new BackpressureError('applyBacklogMax', limits.applyBacklogMax);
 
     const commandJson = toJson(command);
-    const earlier =
-      key === undefined
-        ? undefined
-        : (flights.join(key, deadline, commandJson) ?? recordedOutcome(replica, key, commandJson));
-    if (earlier !== undefined) return earlier;
+    if (key !== undefined) {
+      const earlier = flights.join(key, deadline, commandJson) ?? recordedOutcome(replica, key, commandJson);
+      if (earlier !== undefined) return earlier;
+      const index = this.keys.awaitedIndex(replica);
+      if (index !== undefined)
+        return replica
+          .applied(index, deadline)
+          .then(() => this.begin(replica, JSON.parse(commandJson) as C, { key, deadline, needs }));
+      this.keys.admit(replica, key);
+    }
     const data = encodeCommand({ stamp: replica.timeStamps.stamp(), key, commandJson, needs });
     if (data.length > limits.commandBytesMax)
       throw new ProposalRejectedError(

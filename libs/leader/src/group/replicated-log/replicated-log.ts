@@ -9,8 +9,8 @@ export interface ProposeOptions {
    * with a `KeyReusedError`. Commands are compared as JSON, in which the order of an object's keys does not count.
    *
    * The group remembers a key across restarts and leader changes for `limits.resultTtlMs`, measured by the log's clock
-   * (`CommittedEntry.time`). The default of 25 h lasts at least 24 real hours, whatever the wall clocks show. At most
-   * `limits.resultsMax` keys are remembered.
+   * (`CommittedEntry.time`). The default of 25 h lasts at least 24 real hours, whatever the wall clocks show. A
+   * retry after `limits.resultsMax` later keys is rejected with a `KeyReusedError` that has no result.
    */
   readonly key?: string;
   /**

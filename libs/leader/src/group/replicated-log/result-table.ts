@@ -47,9 +47,10 @@ export class ResultTable {
     while (this.results.size > 0 && time - this.front().time >= this.limits.resultTtlMs) this.forgetFront();
   }
 
-  record(key: string, result: RecordedResult): void {
+  /** Returns the key and the result that were evicted to make room, if any. */
+  record(key: string, result: RecordedResult): readonly [string, RecordedResult] | undefined {
     this.results.set(key, result);
-    if (this.results.size > this.limits.resultsMax) this.forgetFront();
+    return this.results.size > this.limits.resultsMax ? this.forgetFront() : undefined;
   }
 
   rows(): RecordedResultRow[] {
@@ -72,9 +73,10 @@ export class ResultTable {
     return this.results.get(this.oldest) as RecordedResult;
   }
 
-  private forgetFront(): void {
-    this.front();
-    this.results.delete(this.oldest as string);
+  private forgetFront(): readonly [string, RecordedResult] {
+    const [result, key] = [this.front(), this.oldest as string];
+    this.results.delete(key);
     this.oldest = undefined;
+    return [key, result];
   }
 }

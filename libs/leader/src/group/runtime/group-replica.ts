@@ -331,6 +331,11 @@ export class GroupReplica {
     this.turn.propose({ id, data });
   }
 
+  /** Proposes an entry that the state machine does not receive, and for which no caller waits. */
+  appendNoop(data: Uint8Array): void {
+    this.driver?.submit({ kind: 'propose', proposals: [{ id: unawaited, data, kind: 'noop' }] });
+  }
+
   /** Proposes a membership change, and resolves when it is committed and this replica has applied it. */
   async changeMembers(change: MembershipChange, deadline: number): Promise<void> {
     if (this.status?.role !== 'leader') throw this.notLeader();
@@ -467,8 +472,7 @@ export class GroupReplica {
     this.unfitStepDown.consider();
     const founding = this.status && this.founding?.consider(this.status, now);
     // Propose the entry that gives the group its id. No caller waits for it, and the id takes effect when applied.
-    if (founding !== undefined)
-      this.driver?.submit({ kind: 'propose', proposals: [{ id: unawaited, data: founding, kind: 'noop' }] });
+    if (founding !== undefined) this.appendNoop(founding);
   }
 
   private end(): void {

@@ -53,6 +53,8 @@ export interface ReplicaObserver {
   /** A caller's proposal has been settled. */
   proposalEnded?(end: ProposalEnd, durationMs: number): void;
   messageDropped?(event: { readonly peer: string; readonly messageKind: string; readonly why: string }): void;
+  /** @internal The application's developer or operator should change something. */
+  warning?(message: string): void;
   /** Reports an error that no caller can receive, such as a failed hook or an exception in other application code. */
   problem?(what: string, error: unknown): void;
 }

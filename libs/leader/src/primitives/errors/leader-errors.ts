@@ -232,10 +232,15 @@ export class BackpressureError extends LeaderError {
       | 'backlogBytesMax'
       | 'readsMax'
       | 'waitsMax'
-      | 'callsMax',
+      | 'callsMax'
+      | 'resultTtlMs',
     readonly value: number,
   ) {
-    super(`The group has reached its limit ${limit} = ${value}. Nothing was written; retry after a delay.`);
+    const problem =
+      limit === 'resultTtlMs'
+        ? `cannot remember more idempotency keys until some are older than limits.resultTtlMs = ${value}. Lower that limit on all members`
+        : `has reached its limit ${limit} = ${value}`;
+    super(`The group ${problem}. Nothing was written; retry after a delay.`);
   }
 }
 
