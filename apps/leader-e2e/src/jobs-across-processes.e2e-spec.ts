@@ -95,7 +95,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       await api.exited;
       const poller = await fleet.start('a', { has: ['polling'] });
 
-      await fleet.until('the leader warns', () =>
+      await fleet.until('the leader logs an error', () =>
         fleet.events.some((event) => /do not run.*separate groups/.test(event)),
       );
       expect(await poller.call<string[]>('unassigned')).not.toEqual([]);

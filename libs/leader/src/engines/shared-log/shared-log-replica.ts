@@ -46,7 +46,7 @@ export interface SharedLogMemberSettings {
   readonly onlyJobs?: boolean;
   readonly census?: GroupCensus | undefined;
   readonly owner?: GroupOwner;
-  /** Whether the application is still waiting for the group's start, so that an error fails its startup. */
+  /** Whether the group has only just started, so that a refusal fails the startup or ends the process. */
   readonly isStarting?: () => boolean;
   readonly sighted?: LeaderContactOptions['sighted'];
 }
@@ -249,7 +249,7 @@ export class SharedLogReplica implements GroupEngine {
         throw new InconsistentLogError(brokenSlot, this.group, engine.tablesOf?.(this.group));
       if (accepted !== undefined && this.end.record !== undefined)
         rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
-      await settings.owner?.admit(this.end.record?.by, settings);
+      await settings.owner?.admit({ log: this.log, snapshot, lastLeader: this.end.record?.by }, settings);
       await settings.addresses?.join();
       this.refusal = undefined;
       health.responded('read', undefined, clock.now());

@@ -1,6 +1,8 @@
 import { anyMember } from '../../wire/calls/member-status.js';
 import type { FitnessCheck } from '../election/fitness.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
+import type { LeaderRef } from '../../primitives/errors/leader-errors.js';
+import type { MemberOptions } from '../../primitives/member.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
 
@@ -55,10 +57,14 @@ export class ColocatedApplicationCheck implements FitnessCheck {
     const isDecided = (): boolean => replica.leaderRef() !== undefined || !replica.isOpen;
     await Promise.allSettled([replica.changes.until(isDecided, deadline, 'a leader')]);
     const leader = replica.leaderRef();
-    if (leader === undefined) return false;
+    return leader !== undefined && this.follows(self, leader);
+  }
+
+  /** Whether the application responds at this process's URL, has this leader, and is fit to lead. */
+  async follows(self: MemberOptions, leader: LeaderRef): Promise<boolean> {
     // If this process's URL has no route prefix, use that of the leader, which runs the same application.
     const url = splitMemberUrl(self.url).path === '' ? self.url + splitMemberUrl(leader.url).path : self.url;
-    const reply = await this.calls.status({ ...anyone, url }, requestTimeoutMs);
+    const reply = await this.calls.status({ ...self, id: anyMember, url }, requestTimeoutMs);
     // Compare the leaders, to rule out a group with the same name whose log is on another server.
     if (reply.kind !== 'status' || reply.status.standalone !== false || reply.status.leader !== leader.id) return false;
     return this.calls.isFit({ ...self, url, id: reply.status.id }, requestTimeoutMs).catch(() => false);

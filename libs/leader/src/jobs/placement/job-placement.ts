@@ -32,6 +32,7 @@ export class JobPlacement {
   private readonly offers = new Map<string, { readonly jobs: readonly string[]; readonly at: number }>();
   private published: JobCoverage | undefined;
   private warnedOf: readonly string[] = [];
+  private failedFor: readonly string[] = [];
   private notBefore = 0;
   private timer: Timer | undefined;
 
@@ -95,8 +96,17 @@ export class JobPlacement {
     this.timer = undefined;
     // A deleted job has no record if it is unrecorded, or was deleted before any leader declared it.
     const names = isServing ? [...new Set([...this.ports.unassigned(), ...this.ports.declarations.deleted])] : [];
-    if (names.some((name) => !this.warnedOf.includes(name))) this.ports.warn(names);
-    this.warnedOf = names;
+    // A job that no running instance declares was probably deleted on purpose, so it causes only a warning.
+    const declared = names.filter((name) => this.published?.lacks.includes(name));
+    const absent = names.filter((name) => !declared.includes(name));
+    if (absent.some((name) => !this.warnedOf.includes(name))) this.ports.warn(absent);
+    if (declared.some((name) => !this.failedFor.includes(name)))
+      this.ports.replica.user.observer.problem?.(
+        'these jobs do not run, because another instance declares them and none that can lead has all jobs',
+        `${declared.join(', ')}. Use separate groups for applications with different jobs`,
+      );
+    this.warnedOf = absent;
+    this.failedFor = declared;
     if (this.offers.size > 0 || !isServing) this.review();
   }
 }

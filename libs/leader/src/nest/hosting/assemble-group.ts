@@ -16,6 +16,7 @@ import { GroupReplica } from '../../group/runtime/group-replica.js';
 import { RaftMember } from '../../group/runtime/raft-member.js';
 import type { RaftPorts, ReplicaPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
 import type { GroupJobs, JobLinks } from '../../jobs/group-jobs.js';
+import { lastLeaderJobs } from '../../jobs/placement/last-leader-jobs.js';
 import { DirectReports } from '../../jobs/reports/direct-reports.js';
 import { OwnerProbe } from '../../jobs/reports/owner-probe.js';
 import { StoredReports } from '../../jobs/reports/stored-reports.js';
@@ -37,7 +38,7 @@ import type { MemberRejections } from '../../wire/transport/member-rejections.js
 import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
 import type { MemberQueries } from './member-queries.js';
-import { mainPackageName } from './package-name.js';
+import { mainProgram } from './main-program.js';
 import { missingSecretError } from './missing-secret.js';
 import { placementPorts } from './placement-ports.js';
 
@@ -172,8 +173,11 @@ function onServer(
       onlyJobs: declared.onlyJobs !== undefined,
       census,
       owner: new GroupOwner(engine, group, {
-        packageName: mainPackageName(),
+        program: mainProgram(),
+        mayLead: declared.options.lead !== false,
         jobs: () => [...jobs.declarations.current.keys()],
+        willObserve: async (leader) => declared.isStandalone && applicationCheck.follows(config.self, leader),
+        lastLeaderJobs,
       }),
       isStarting: parts.isStarting,
       sighted: (...found) => probe.sighted(...found),

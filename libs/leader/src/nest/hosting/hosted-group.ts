@@ -2,6 +2,7 @@ import { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import type { ReplicaId, Term } from '@quorumkit/raft';
 import { encodeExport } from '../../engines/moving/exported-state.js';
 import type { GroupCensus } from '../../engines/shared-log/group-census.js';
+import { OtherApplicationError } from '../../engines/shared-log/group-owner.js';
 import { LostWritesError } from '../../engines/shared-log/lost-writes-error.js';
 import { GroupElection } from '../../group/election/group-election.js';
 import { GroupMembership } from '../../group/membership/group-membership.js';
@@ -36,6 +37,9 @@ import { MemberQueries } from './member-queries.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
 import { isServerOptional, waitForStart } from './server-waits.js';
+
+/** For this long after a group's start, its refusal ends the process. A later exit could hit a finished deployment. */
+const refusalEndsProcessMs = 10_000;
 
 /**
  * One group as hosted by this process. It is created, started and stopped together with the application. Get it from
@@ -78,6 +82,7 @@ export class HostedGroup {
   private assembled: AssembledGroup | undefined;
   private restarting: Promise<void> | undefined;
   private isStarting = true;
+  private startedAt = 0;
   private isStopped = false;
 
   /** @internal */
@@ -112,7 +117,7 @@ export class HostedGroup {
       queries: new MemberQueries(name, this.callerAuth, () => this.peerIdentities, this.refusals),
       rejections: this.refusals,
       applicationCheck: new ColocatedApplicationCheck(replica, calls),
-      isStarting: () => this.isStarting,
+      isStarting: () => this.isStarting || this.clock.now() - this.startedAt <= refusalEndsProcessMs,
     };
   }
 
@@ -172,6 +177,7 @@ export class HostedGroup {
   /** @internal Assembles the group from what the application declares, and starts it. */
   async start(user: ReplicaUser, declared: Partial<GroupDeclaration> = {}): Promise<void> {
     this.declare(declared);
+    this.startedAt = this.clock.now();
     const starting = this.assembleAndCatchUp(user);
     if (!isServerOptional(this.declared)) await starting;
     else await waitForStart(starting, (error) => this.shutdown.hasBegun || user.onFatal(error));
@@ -193,6 +199,7 @@ export class HostedGroup {
   private async assemble(user: ReplicaUser, earlierFailure?: Error): Promise<AssembledGroup> {
     const reluctance = this.declared.options.lead === false ? 'configured' : user.reluctance;
     const onFatal = (error: Error): void => {
+      if (error instanceof OtherApplicationError) return user.onFatal(error);
       const survivesLoss = error instanceof LostWritesError && this.declared.onlyJobs !== undefined;
       if (!survivesLoss && !isServerOptional(this.declared)) return user.onFatal(error);
       if (survivesLoss)
