@@ -17,6 +17,7 @@ import { ApplyError, MemberInUseError, NoLeaderError, NotLeaderError } from '../
 import type { MemberOptions } from '../../primitives/member.js';
 import type { GroupSettings } from '../options/group-settings.js';
 import { raft } from '../options/raft-engine.js';
+import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import type { ReplicatedLog } from '../replicated-log/replicated-log.js';
 import { ReplicatedStateMachine } from '../../nest/decorators/replicated-state-machine.decorator.js';
@@ -29,6 +30,8 @@ import { Total } from '../../../test/state-machines/counters.js';
 
 @ReplicatedStateMachine()
 class Counter extends Total {
+  readonly commands = 2;
+
   apply({ command }: CommittedEntry<{ add: number }>): number {
     if (command.add < 0) throw new RangeError('only up');
     return (this.total += command.add);
@@ -255,6 +258,27 @@ for (const [name, isInstalled, start] of [
 
         expect([atStart, result, app.get(Counter).total]).toEqual([1, 3, 3]);
         expect(worked).toEqual(new Set([application.get(Jobs)]));
+      });
+
+      it.each([
+        ['0 with one warning if no members are listed', false, 0, 1],
+        ['the version of the listed members', true, 2, 0],
+      ])('gets from commandsOfAll() %s', async (_, isListed, version, warningCount) => {
+        const [member] = (await membersOf('a')) as [MemberOptions];
+        const warnings: string[] = [];
+        const settings = {
+          name: `versions-${version}`,
+          engine: engineAt(server.url),
+          members: isListed ? [member] : undefined,
+          logger: { ...silent, warn: (line: string) => void warnings.push(line) },
+        };
+        const app = await listen(appModule('a', [], settings as Partial<GroupSettings>), member);
+        const group = app.get(LeaderGroups).find();
+
+        const versions = [await group?.commandsOfAll(), await group?.commandsOfAll()];
+
+        expect(versions).toEqual([version, version]);
+        expect(warnings.filter((line) => /commandsOfAll.*members/.test(line))).toHaveLength(warningCount);
       });
 
       it('leads like any member if no application is running', async () => {

@@ -86,6 +86,8 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
 export interface CompletedGroup extends GroupOptions {
   /** True if `auth` is `'none'` only because neither `auth` nor `LEADER_SECRET` is set. */
   readonly isClosed: boolean;
+  /** True if neither `members` nor `LEADER_MEMBERS` is set, so that this process knows only itself. */
+  readonly lacksMembers?: boolean;
   readonly observer: boolean;
 }
 
@@ -118,8 +120,8 @@ export function completeGroup(
       isClosed: false,
       observer: false,
     };
-  const listed = settings.members ?? given('LEADER_MEMBERS') ?? soleMemberOf(settings, given, machine);
-  const members = membersOf(listed, settings.name);
+  const listed = settings.members ?? given('LEADER_MEMBERS');
+  const members = membersOf(listed ?? soleMemberOf(settings, given, machine), settings.name);
   const ids = [...members, ...(settings.joining ? [settings.joining] : [])].map(({ id }) => id);
   const nodeId =
     settings.nodeId ??
@@ -144,6 +146,7 @@ export function completeGroup(
     replaceSecret: settings.replaceSecret ?? isTrue('LEADER_REPLACE_SECRET', given('LEADER_REPLACE_SECRET')),
     pauseJobs,
     isClosed: settings.auth === undefined && secret === undefined,
+    lacksMembers: listed === undefined,
     observer,
   };
 }

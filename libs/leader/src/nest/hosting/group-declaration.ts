@@ -5,7 +5,7 @@ import type { MemberOptions } from '../../primitives/member.js';
 
 /** What an application declares about one group. Together with the engine, it determines how the group is assembled. */
 export interface GroupDeclaration {
-  readonly options: GroupOptions & { readonly observer?: boolean };
+  readonly options: GroupOptions & { readonly observer?: boolean; readonly lacksMembers?: boolean };
   /** The seed of the random election timeouts. */
   readonly seed: number;
   /** Whether the application has no HTTP server of its own. */

@@ -9,7 +9,6 @@ import { GroupMembership } from '../../group/membership/group-membership.js';
 import { ColocatedApplicationCheck } from '../../group/observing/colocated-application-check.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { LeaderCalls } from '../../group/observing/leader-calls.js';
-import type { GroupOptions } from '../../group/options/group-options.js';
 import type { GroupConfig } from '../../group/options/parse-group-options.js';
 import { GroupLog } from '../../group/replicated-log/group-log.js';
 import { commandsOf } from '../../group/replicated-log/later-command.js';
@@ -84,9 +83,10 @@ export class HostedGroup {
   private isStarting = true;
   private startedAt = 0;
   private isStopped = false;
+  private hasWarnedOfMembers = false;
 
   /** @internal */
-  constructor(options: GroupOptions & { readonly observer?: boolean }, jobOptions?: GroupJobsOptions) {
+  constructor(options: GroupDeclaration['options'], jobOptions?: GroupJobsOptions) {
     this.declared = { options, seed: randomInt(2 ** 47), isStandalone: false, basePath: '' };
     this.parsed = configOf(this.declared);
     const { name, nodeId, auth, ports, sharedLog } = this.config;
@@ -358,10 +358,18 @@ export class HostedGroup {
 
   /**
    * Returns the highest command version (`StateMachine.commands`) that every member can apply, or 0 while any member
-   * does not respond. If a server stores the group's log, only the members listed in the options are queried. The
-   * promise never rejects.
+   * does not respond. On PostgreSQL and etcd, the `members` option must list every instance, and without that option
+   * the result is 0. The promise never rejects.
    */
   async commandsOfAll(): Promise<number> {
+    if (this.declared.options.lacksMembers === true) {
+      if (!this.hasWarnedOfMembers)
+        this.replica?.user.observer.warning?.(
+          'commandsOfAll() resolves to 0, because this instance cannot know the others. List all instances in the members option or in LEADER_MEMBERS',
+        );
+      this.hasWarnedOfMembers ||= this.replica !== undefined;
+      return 0;
+    }
     return Math.min(this.commands, ...(await this.commandsOfOthers()).map(({ commands = 0 }) => commands));
   }
 
