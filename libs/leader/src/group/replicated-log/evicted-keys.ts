@@ -68,14 +68,14 @@ export class EvictedKeys {
     if (this.blocks.length > blocksMax) this.dropBlock();
     const block = this.blocks.at(-1) as Block;
     const at = block.count * recordBytes;
-    hash('sha256', key, 'buffer').copy(block.bytes, at, 0, 8);
+    block.bytes.write(hash('sha256', key, 'binary'), at, 8, 'binary');
     block.bytes.writeUIntLE(2 * Math.min(Math.max(0, Math.floor(time)), timeMax) + Number(hasTakenEffect), at + 8, 6);
     block.indexNext();
   }
 
   find(key: string): { readonly hasTakenEffect: boolean } | undefined {
     if (this.size === 0) return undefined;
-    const digest = hash('sha256', key, 'buffer');
+    const digest = Buffer.from(hash('sha256', key, 'binary'), 'binary');
     const [low, high] = [digest.readInt32LE(0), digest.readInt32LE(4)];
     for (const block of this.blocks) {
       const offset = block.find(low, high, block === this.blocks[0] ? this.expired : 0);
@@ -102,7 +102,7 @@ export class EvictedKeys {
     this.expired = 0;
     this.blocks = stored.map((each) => {
       const part = typeof each === 'string' ? undefined : parts.read(each.part);
-      const block = new Block(part && Buffer.from(part.buffer, part.byteOffset, part.length));
+      const block = new Block(part && (Buffer.isBuffer(part) ? part : Buffer.from(part)));
       const length = part?.length ?? block.bytes.write(each as string, 'base64');
       while (block.count < length / recordBytes) block.indexNext();
       return block;

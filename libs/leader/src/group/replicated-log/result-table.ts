@@ -54,9 +54,11 @@ export class ResultTable {
   }
 
   rows(): RecordedResultRow[] {
-    return Array.from(this.results, ([key, { index, term, time, outcome, fingerprint }]) =>
-      fingerprint === undefined ? [key, index, term, time, outcome] : [key, index, term, time, outcome, fingerprint],
+    const rows: RecordedResultRow[] = [];
+    this.results.forEach(({ index, term, time, outcome, fingerprint }, key) =>
+      rows.push(fingerprint ? [key, index, term, time, outcome, fingerprint] : [key, index, term, time, outcome]),
     );
+    return rows;
   }
 
   replaceBy(rows: readonly RecordedResultRow[]): void {
