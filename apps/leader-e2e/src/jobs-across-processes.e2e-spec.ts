@@ -78,7 +78,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
     });
 
-    it('move leadership to an instance that has the job handlers, and log a warning if no single instance has the handlers of all jobs', async () => {
+    it('move leadership to an instance that has the job handlers, and log an error if no single instance has the handlers of all jobs', async () => {
       const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
         JobProcess,
         JobProcess,

@@ -420,7 +420,7 @@ describe('the snapshots of a replica’s state machine', () => {
     await cluster.start();
     const next = await leaderOf(clock, cluster);
     await clock.advance(300);
-    const repeated = await write(clock, next, 'other', 'key-0');
+    const repeated = await write(clock, next, 'n0', 'key-0');
 
     expect(allNotes(cluster)).toEqual([before, before, before]);
     expect(repeated).toMatchObject({ result: 1, replayed: true });
