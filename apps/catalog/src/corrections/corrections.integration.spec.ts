@@ -9,6 +9,7 @@ import { CachePublisher, PublisherOverloadedError, PublisherStoppedError } from 
 import {
   type HostedGroup,
   IndeterminateError,
+  KeyReusedError,
   LeaderGroups,
   type ReplicatedLog,
   replicatedLogToken,
@@ -221,6 +222,16 @@ it.each(['apply=false', 'apply=true'])(
     expect(response).toMatchObject({ status: 400, body: { detail: expect.stringMatching(/from 25.99[^]*--add N/) } });
   },
 );
+
+it('the retry of a correction whose result was evicted is rejected, and says that the first has taken effect', async () => {
+  const { log } = catalog.app.get(LeaderGroups).find('catalog') as HostedGroup;
+  await correct(setTux);
+  jest.spyOn(log, 'propose').mockRejectedValueOnce(new KeyReusedError(true));
+
+  const retry = await correct(setTux);
+
+  expect(retry).toMatchObject({ status: 422, body: { detail: expect.stringContaining('has taken effect') } });
+});
 
 it('a delivery is rejected while another catalog supports only corrections', async () => {
   const group = catalog.app.get(LeaderGroups).find('catalog') as HostedGroup;
