@@ -39,7 +39,7 @@ export class ProposalQueue {
       count++;
     }
     this.sum -= bytes;
-    return this.waiting.splice(0, count);
+    return this.waiting.splice(0, count).filter(({ isWithdrawn }) => !isWithdrawn?.());
   }
 
   clear(): readonly Proposal[] {

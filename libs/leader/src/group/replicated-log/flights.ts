@@ -82,6 +82,10 @@ export class Flights {
     return { id: flight.id, outcome: this.wait(flight, deadline, false, commandJson) };
   }
 
+  has(id: number): boolean {
+    return this.byId.has(id);
+  }
+
   appended(id: number, index: number, term: number): void {
     const flight = this.byId.get(id);
     if (flight === undefined) return;

@@ -10,8 +10,10 @@ import type {
 } from '@quorumkit/raft/internal';
 import type { AppendOptions } from '../../log-store/shared-log.js';
 
-/** A proposal with options that only a log on an SQL server uses. */
 export interface GroupProposal extends Proposal {
+  /** Returns true once its callers have been told that it was not appended. It must then stay out of the log. */
+  readonly isWithdrawn?: () => boolean;
+  /** Only a log on an SQL server uses them. */
   readonly options?: AppendOptions;
 }
 

@@ -328,7 +328,7 @@ export class GroupReplica {
 
   /** Queues one encoded command. All commands that are queued in one turn of the event loop are appended together. */
   enqueue(id: number, data: Uint8Array): void {
-    this.turn.propose({ id, data });
+    this.turn.propose({ id, data, isWithdrawn: () => !this.flights.has(id) });
   }
 
   /** Proposes an entry that the state machine does not receive, and for which no caller waits. */

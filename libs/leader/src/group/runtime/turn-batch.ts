@@ -1,5 +1,5 @@
-import type { Proposal } from '@quorumkit/raft/internal';
 import type { Clock } from '../../primitives/clock.js';
+import type { GroupProposal as Proposal } from './group-driver.js';
 
 /**
  * Batches the proposals and reads of one turn of the event loop, so that they share one append and one quorum round.
@@ -26,7 +26,7 @@ export class TurnBatch {
       this.scheduled = false;
       const { proposals } = this;
       this.proposals = [];
-      this.flush(proposals);
+      this.flush(proposals.filter(({ isWithdrawn }) => !isWithdrawn?.()));
     });
   }
 }
