@@ -242,10 +242,10 @@ export class HostedGroup {
     this.jobs.review();
   }
 
-  /** Until the group's log is open, nothing shows who may receive what. */
+  /** Until the group's log has been read, nothing shows who may receive what. */
   private async credentialsFor(...call: Parameters<AuthLookup>): ReturnType<AuthLookup> {
     const { server, credentials } = this.assembled ?? {};
-    return server?.hasJoined === true && credentials !== undefined ? credentials(...call) : 'none';
+    return server?.indexAtOpen !== undefined && credentials !== undefined ? credentials(...call) : 'none';
   }
 
   private declare(declared: Partial<GroupDeclaration>): void {
