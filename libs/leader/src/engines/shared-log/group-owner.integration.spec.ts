@@ -17,6 +17,7 @@ import { LeaderModule } from '../../nest/leader.module.js';
 import { LeaderHealthIndicator } from '../../nest/monitoring/leader-health.js';
 import { electionToken } from '../../nest/tokens.js';
 import { freePort } from '../../testing/free-port.js';
+import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { postgres } from '../postgres/index.js';
 import { type Application, GroupOwner } from './group-owner.js';
 
@@ -28,6 +29,7 @@ interface Setup {
   readonly schema?: string;
   readonly name?: string;
   readonly observer?: boolean;
+  readonly auth?: ReturnType<typeof sharedSecret>;
   readonly lead?: boolean;
   readonly script?: string;
   readonly port?: number;
@@ -186,10 +188,11 @@ function recorded(text: string): Promise<unknown> {
   });
 
   it('admit the migration script of a deployment that renames the job, as an observer of its application', async () => {
-    const first = await start('billing', { ...billing, hasHttp: true });
+    const auth = sharedSecret('the-secret-of-the-billing-group');
+    const first = await start('billing', { ...billing, hasHttp: true, auth });
     await first.leads();
 
-    const { group } = await start('billing', { jobs: ['bills'], script: 'migrate.js', port: first.port });
+    const { group } = await start('billing', { jobs: ['bills'], script: 'migrate.js', port: first.port, auth });
 
     expect(group?.isObserver).toBe(true);
   });
