@@ -1,4 +1,4 @@
-import { replaceMethod } from './replace-method.js';
+import { replaceMethod } from '../../integrations/replace-method.js';
 
 export type Call = (parameters: unknown[]) => unknown;
 export type Around = (self: never, parameters: unknown[], call: Call) => unknown;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 // The default import, because `pg` has named exports for ES modules only since 8.15.
 import pg from 'pg';
 
-import { replaceMethod } from './replace-method.js';
+import { replaceMethod } from '../../integrations/replace-method.js';
 
 export interface PgModule {
   readonly Client?: { readonly prototype?: object };
