@@ -77,6 +77,14 @@ describe('the product route', () => {
     ]);
   });
 
+  it('serves the same entry to a shopper who requires a version that the entry has', async () => {
+    await start();
+
+    await request('/products/tux', { 'min-catalog-seq': '1;1' });
+
+    expect(hits()).toBe(1);
+  });
+
   it('serves a toy with a slash in its name', async () => {
     await start();
 

@@ -1,5 +1,5 @@
 import { CacheKey } from '@nestjs/cache-manager';
-import { Controller, Get, Headers, Param, Query, Req, Res, UseInterceptors } from '@nestjs/common';
+import { Controller, Get, Param, Query, Req, Res, UseInterceptors } from '@nestjs/common';
 import { ApiExcludeEndpoint, ApiTags } from '@nestjs/swagger';
 import { Cached, CacheInterceptor } from '@quorumkit/cache';
 import { headerNames, type ProductList, type ProductName } from '@toystore/contracts';
@@ -49,13 +49,15 @@ export class ProductsController {
     // Every shopper receives the same response, so no request header belongs in the cache key.
     public: true,
     ignoreHeaders: ['*'],
+    // The minimum version selects no product. As an argument, it would give each version its own entry.
+    inputs: () => undefined,
   })
   @ApiGetProduct()
   product(
     @Param('name', productNamePipe) name: ProductName,
-    @Headers(headerNames.minCatalogSeq) minimumVersion: string | undefined,
+    @Req() { headers }: FastifyRequest,
   ): Promise<ProductResult> {
-    return this.products.find(name, { hasMinimumVersion: minimumVersion !== undefined });
+    return this.products.find(name, { hasMinimumVersion: headers[headerNames.minCatalogSeq] !== undefined });
   }
 
   @Get(':name/*')
