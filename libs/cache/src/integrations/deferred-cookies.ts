@@ -2,13 +2,28 @@
 
 import { inspectProvider } from './inspect-provider.js';
 
-/** Returns the JSON of the request's session. The middleware itself moves the expiry in `session.cookie` forward. */
-export function sessionDataOf(request: object): unknown {
-  const { raw, session = raw?.session } = request as {
-    readonly session?: object;
-    readonly raw?: { readonly session?: object };
-  };
-  return session && inspectProvider(() => JSON.stringify({ ...session, cookie: undefined }), undefined);
+interface WithSession {
+  readonly session?: { readonly data?: unknown } | null;
+  readonly raw?: WithSession;
+}
+
+/** The properties that session middleware changes by itself: the cookie's expiry, and the session's ID. */
+const ofMiddleware: readonly string[] = ['cookie', '__fastifySessionMetadata'];
+
+/** Returns what the application has put into the request's session. */
+export function sessionOf(request: object): object | undefined {
+  const { raw, session = raw?.session } = request as WithSession;
+  if (!session) return undefined;
+  // `@fastify/secure-session` keeps the data outside its properties. `@fastify/session` has its own under symbols.
+  const data = typeof session.data === 'function' ? (session as { data(): object }).data() : undefined;
+  const entries = Object.entries({ ...session, ...data });
+  return Object.fromEntries(
+    entries.filter(([name, value]) => !ofMiddleware.includes(name) && typeof value !== 'function'),
+  );
+}
+
+export function sessionJsonOf(request: object): string | undefined {
+  return inspectProvider(() => JSON.stringify(sessionOf(request)), undefined);
 }
 
 /** Returns the cookies that `setCookie` of `@fastify/cookie` has added to the reply so far. */

@@ -29,6 +29,14 @@ class ObjectId {
     return this.toHexString();
   }
 }
+class EmptyQuery {}
+const states = new WeakMap<object, string>();
+const stateOf = (owner: object) => states.get(owner);
+class Handle {
+  name() {
+    return stateOf(this);
+  }
+}
 const tenant = Symbol('tenant');
 
 const distinct = (): unknown[][] => [
@@ -67,6 +75,11 @@ const distinct = (): unknown[][] => [
   [/a/i],
   [Buffer.from('a')],
   [Buffer.from('b')],
+  ...[() => ['a'], () => new Map(), () => new Set(), () => new Date(1), () => /a/, () => Buffer.from('a')].flatMap(
+    (create) =>
+      [{ branch: 'north' }, { branch: 'south' }, { [tenant]: 'a' }].map((own) => [Object.assign(create(), own)]),
+  ),
+  [new EmptyQuery()],
   [new ObjectId('a')],
   [new ObjectId('b')],
 ];
@@ -88,6 +101,8 @@ describe('the digest of arguments', () => {
     ['a symbol', tenant],
     ['a private field', { user: new Secret() }],
     ['an accessor', Object.defineProperty({}, 'tenant', { get: () => 'a' })],
+    ['methods without visible state', new (class extends Handle {})()],
+    ['a function on an array', Object.assign([], { can: () => true })],
     ['a proxy', new Proxy({}, {})],
     ['a promise', Promise.resolve('ann')],
     ['a weak map', new WeakMap()],

@@ -43,6 +43,7 @@ class ProductsController {
   @Cached({
     key: ({ name }) => (parseName(name) === undefined ? undefined : `products/${parseName(name)}`),
     notFound: ({ name }) => new NotFoundException(`no ${name}`),
+    ignoreHeaders: ['*'],
   })
   async product(@Param('name') name: string) {
     const known = parseName(name);
@@ -57,7 +58,7 @@ class ProductsController {
   }
 
   @Get(':name/in/:currency')
-  @Cached({ key: ({ name }, { page }) => `pages/${name}-${String(page)}` })
+  @Cached({ key: ({ name }, { page }) => `pages/${name}-${String(page)}`, ignoreHeaders: ['*'] })
   paged(@Param('name') name: string, @Query('page') page: string) {
     return owner.read(`${name}-${page}`);
   }

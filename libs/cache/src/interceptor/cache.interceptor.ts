@@ -35,10 +35,11 @@ import { currentCall, RouteCall } from './route-call.js';
  *   decorators, the string keys of nestjs-cls, and the store of an `AsyncLocalStorage` that is a provider. It also
  *   compares the contents of a plain object, an array, a `Set` or a `Map` with string keys in them, but nothing deeper.
  *   If an interceptor follows this one, it compares the public fields of a class's instance too, unless that is an
- *   `EventEmitter`. It sees no private field, and none whose name starts with `_`.
- *   It logs a warning that names the value. If no response depends on the value, list it in the module's option
- *   `ignoreLocals`. The cache reads through proxies, so their traps are called. It ignores a string that differs at each
- *   read, such as a span's ID.
+ *   `EventEmitter`. It sees no private field, and none whose name starts with `_`. In a store that is provided or that
+ *   the method fetches, it also compares the plain data that {@link Cached} describes, at any depth.
+ *   It logs a warning that names the value. If no response depends on the value, list it in
+ *   {@link CachedOptions.ignoreLocals}. The cache reads through proxies, so their traps are called. It ignores a string
+ *   that differs at each read, such as a span's ID.
  * - The method returns an observable that does not complete immediately after one value, or an empty result for HEAD.
  *
  * Requests that were waiting for such a result each call the method themselves. Such a call is not a load, so

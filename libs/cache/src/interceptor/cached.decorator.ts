@@ -27,18 +27,17 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * Computes the key of the entry from the decoded path parameters and the query.
    *
    * By default, the key is the route's path with its parameters filled in, such as `toys/tux`, or `toys/index` for
-   * `/toys`. Each URL then has its own entry under that key.
+   * `/toys`. The key names the entries for invalidation. Each URL and each list of arguments has its own entry under it.
    *
    * Nest runs pipes after interceptors, so this function must validate and normalize the parameters itself, in the same
-   * way as the handler does. If it returns `undefined`, the handler runs and nothing is cached. A query parameter
-   * affects the entry only if the function puts it in the key, or if the method receives it as an argument.
+   * way as the handler does. If it returns `undefined`, the handler runs and nothing is cached.
    *
    * A route needs this option if its path begins with a parameter or has a wildcard, if it has several paths, or if its
    * handler is inherited.
    *
-   * Routes and services that use one key are invalidated together, but never share an entry. Calls with different
-   * arguments have different entries, unless the route also has `ignoreHeaders: ['*']` and no wrapping decorator above
-   * `@Cached`. The two options together declare that the key determines the result.
+   * Routes and services that use one key are invalidated together, but never share an entry. If the route also has
+   * `ignoreHeaders: ['*']`, different URLs share an entry, unless several modules have the controller. The key or the
+   * arguments must then contain all that the method uses of the URL.
    */
   readonly key?: (params: RouteParams, query: RouteQuery) => CacheKey | undefined;
   /** Creates the error to throw when the handler has returned {@link absent}. Default: Nest's `NotFoundException`. */
@@ -73,8 +72,21 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * A route needs this option or `user` if its method has `@Req()`, `@Res()`, `@Next()` or `@Session()`, or if its
    * controller injects a request-scoped provider, because the cache cannot see what the method reads from those.
    * Without either option, such a route runs uncached, with a warning at startup.
+   *
+   * With only `user`, the key of such a route has the data of `request.user` and of the session, except for the claims
+   * `iat`, `exp`, `nbf` and `jti` and the session's `cookie`. A request bypasses the cache if that is not plain data.
    */
   readonly inputs?: (request: R) => unknown;
+  /**
+   * Values that no response of this route depends on, in addition to the module's {@link KeepingOptions.ignoreLocals},
+   * such as `'request.startTime'` or `'ClsService.requestId'`. The method may change them, and an entry of an async store
+   * that is listed here does not separate cache entries. Use the names from the cache's warning. A name also covers the
+   * value's properties. It may also be that of a request-scoped provider that the controller shares with an interceptor.
+   *
+   * A storage is named after its provider, or else by its `name` option, or else `AsyncLocalStorage`. If the same name
+   * selects data in two storages, that data still separates entries, so give the storages different names.
+   */
+  readonly ignoreLocals?: readonly string[];
   /**
    * The names of up to 8 request headers that the response depends on. They are sent in the `Vary` header, and are part
    * of the key even if they are well known or ignored. List such a header here if only an outer interceptor adds it to
@@ -152,7 +164,13 @@ type CachedHandler = (...parameters: never[]) => unknown;
  * returns neither a promise nor an observable. Only the first call of the method in a request uses the cache.
  *
  * The key includes a digest of the method's arguments, with their types and classes. A request bypasses the cache if
- * an argument has a function, private state, a cycle or more than 2,000 values.
+ * an argument has a function, private state, a cycle or more than 2,000 values. An instance that has methods but no
+ * properties counts as having private state.
+ *
+ * The key also includes the data of each `AsyncLocalStorage` whose store the method has ever fetched, if the store is a
+ * primitive, a plain object, an array or a `Map`. Of an instance in that store, only the public fields that do not start
+ * with `_` count. The cache skips functions, getters, event emitters, values that would be too large as an argument, the
+ * claims `iat`, `exp`, `nbf` and `jti`, the ID and the transactions of nestjs-cls, and the store of `@nestjs/observe`.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.
@@ -227,7 +245,7 @@ function checked(options: CachedOptions, where: string): CachedOptions {
     check.integer(name, options[name], { min: 1, max: dayMs, fallback: dayMs });
   for (const name of ['staleWhileRevalidateMs', 'staleIfErrorMs'] as const)
     check.integer(name, options[name], { min: 0, max: dayMs, fallback: 0 });
-  for (const name of ['tables', 'ignoreTables'] as const) check.names(name, options[name]);
+  for (const name of ['tables', 'ignoreTables', 'ignoreLocals'] as const) check.names(name, options[name]);
   check.integer('maxStalenessMs', options.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 });
   const ignoreHeaders = check.names('ignoreHeaders', options.ignoreHeaders)?.map((name) => name.toLowerCase());
   const storeHeaders = check.names('storeHeaders', options.storeHeaders)?.map((name) => name.toLowerCase());

@@ -24,6 +24,7 @@ import { map } from 'rxjs';
 
 import { after, before, isHit, oneRoute, requestOf } from '../../test/one-route.js';
 import { adapters, routeApplication } from '../../test/route-application.js';
+import { missesPerSample } from '../serving/miss-causes.js';
 import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached, type CachedOptions } from './cached.decorator.js';
 
@@ -73,6 +74,7 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
     { public: true },
     { key: () => 'toys/all' },
     { ignoreHeaders: ['*'] },
+    { key: () => 'toys/all', ignoreHeaders: ['*'] },
     { scope: 'private', user: () => 'acme' },
   ])('with %j', (options) => {
     it.each([
@@ -85,24 +87,10 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
     });
   });
 
-  it.each<[CachedOptions, string]>([
-    [{}, 'same same! same!'],
-    [{ inputs }, 'same same same!'],
-  ])('leave out the arguments, but not inputs, if the key determines the result: %j', async (options, expected) => {
-    const decorators = cached({ key: () => 'toys/all', ignoreHeaders: ['*'], ...options });
-    const controller = oneRoute(decorators, async () => 'same', { parameters: [Headers('user-agent')] });
+  it('include the result of inputs even if the route has a key and ignores all headers', async () => {
+    const controller = oneRoute(cached({ key: () => 'toys/all', ignoreHeaders: ['*'], inputs }), async () => 'same');
 
-    expect(await visit(await start({ controllers: [controller] }))).toBe(expected);
-  });
-
-  it('include the arguments of a route with a key if only the module ignores all headers', async () => {
-    const controller = oneRoute(cached({ key: () => 'toys/all' }), async (agent) => agent, {
-      parameters: [Headers('user-agent')],
-    });
-
-    expect(await visit(await start({ controllers: [controller], cache: { ignoreHeaders: ['*'] } }))).toBe(
-      'ann bob ann!',
-    );
+    expect(await visit(await start({ controllers: [controller] }))).toBe('same same same!');
   });
 
   it.each<[string, Record<string, unknown>, string]>([
@@ -256,7 +244,7 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
 
       expect([await visit(shop), shop.warnings]).toEqual([
         '42 42 42',
-        [expect.stringContaining('add "Caller" to ignoreLocals')],
+        [expect.stringContaining('set ignoreLocals: ["Caller"] in @Cached')],
       ]);
     });
 
@@ -268,6 +256,18 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
       });
 
       expect([await visit(shop), shop.warnings]).toEqual(['0 0! 0!', []]);
+    });
+
+    it('allow hits only for the route whose own ignoreLocals names it', async () => {
+      const method = async function (this: { caller: Caller }) {
+        return this.caller.total();
+      };
+      const decorators = cached({ inputs: () => [], ignoreLocals: ['Caller'] }, Envelope);
+      const harmless = oneRoute(decorators, method, { ...withCaller(), path: 'harmless' });
+      const shop = await start({ controllers: [controller(42, Envelope), harmless], providers: [Caller] });
+      await shop.get('/harmless');
+
+      expect([isHit(await shop.get('/harmless')), await visit(shop)]).toEqual([true, '42 42 42']);
     });
 
     it("allow hits if that interceptor is another route's", async () => {
@@ -287,6 +287,21 @@ describe.each(adapters)("the inputs of a route's method on %s", (_, adapter) => 
     const shop = await start({ controllers: [controller] });
 
     expect([await visit(shop), shop.warnings]).toEqual(['42 42 42', [expect.stringContaining('"arguments.0.total"')]]);
+  });
+
+  it.each([
+    [
+      'differs on every request',
+      (count: number) => `id-${count}`,
+      [expect.stringContaining(': "arguments.0.x-request-id". Give')],
+    ],
+    ['often repeats', (count: number) => `id-${count >> 1}`, []],
+  ])('are named in a warning only if they prevent hits: an argument that %s', async (_, idOf, warnings) => {
+    const shop = await start({ controllers: [oneRoute(cached(), async () => 'same', { parameters: [Headers()] })] });
+
+    for (let count = 0; count < 2 * missesPerSample; count++) await shop.get('/toys', { 'x-request-id': idOf(count) });
+
+    expect(shop.warnings).toEqual(warnings);
   });
 
   it('may have a default that the method fills into its own query', async () => {

@@ -42,6 +42,11 @@ export function fieldsOf(value: unknown): readonly Entry[] {
   return fields.filter(([name]) => !name.startsWith('_'));
 }
 
+/** Whether the list has this name, or that of an object that contains the value. */
+export function isCovered(name: string, names: readonly string[]): boolean {
+  return names.some((each) => name === each || name.startsWith(`${each}.`));
+}
+
 /** Compares the values of two entries. */
 export function isSame(one: unknown, other: unknown): boolean {
   return Object.is(one, other) || Members.areEqual(one, other);
@@ -62,7 +67,7 @@ class Members {
   }
 }
 
-function isObject(value: unknown): value is object {
+export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
@@ -70,7 +75,7 @@ function propertiesOf(holder: object): readonly Entry[] {
   return Object.keys(holder).map((name) => [name, Object.getOwnPropertyDescriptor(holder, name)?.value]);
 }
 
-function isPlainData(value: unknown): value is object {
+export function isPlainData(value: unknown): value is object {
   if (!isObject(value)) return false;
   return inspectProvider(
     () =>
@@ -83,17 +88,17 @@ function isPlainData(value: unknown): value is object {
 }
 
 /** The first check finds a set of another realm, and the second a proxy of a set. */
-function isSet(value: object): value is ReadonlySet<unknown> {
+export function isSet(value: object): value is ReadonlySet<unknown> {
   return types.isSet(value) || value instanceof Set;
 }
 
 /** The iterator of a subclass may hide members or have an effect, but a proxy offers no other way to read them. */
-function membersOf(set: ReadonlySet<unknown>): readonly unknown[] {
+export function membersOf(set: ReadonlySet<unknown>): readonly unknown[] {
   return inspectProvider(() => [...(types.isSet(set) ? Set.prototype.values.call(set) : set)], []);
 }
 
 /** Returns the value of an own or inherited property, or undefined for an accessor. */
-function valueOf(holder: unknown, name: string): unknown {
+export function valueOf(holder: unknown, name: string): unknown {
   if (Object(holder) !== holder) return undefined;
   const own = Object.getOwnPropertyDescriptor(holder, name);
   return own === undefined ? valueOf(Object.getPrototypeOf(holder), name) : own.value;

@@ -4,15 +4,19 @@ import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { isEntryKey, isGroup, routeVariantOf, variantOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder } from '../core/cache-state.js';
 import { isRouteKey } from '../core/stored-key.js';
+import { sessionOf } from '../integrations/deferred-cookies.js';
 import { keyForLanguage } from '../integrations/nestjs-i18n.js';
+import { arrivedUrlOf } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import { argumentValuesMax, digestOfArguments } from './argument-digest.js';
+import { argumentValuesMax, digestOf, digestOfArguments, isTokenClaim, textOf } from './argument-digest.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { withoutHeaders, type RequestHeaders } from './header-key.js';
 import { keyForHost } from './host-key.js';
-import { hasBody } from './node-request.js';
+import { hasBody, nodeRequestOf } from './node-request.js';
 import { pathKey } from './path-key.js';
+import { dataOf } from './plain-data.js';
 import { headerKeyOf } from './route-headers.js';
+import type { CallKey } from './route-stores.js';
 import type { Route } from './route.js';
 
 /**
@@ -24,11 +28,13 @@ import type { Route } from './route.js';
  * - `user`: the route is private, and the user could not be identified.
  * - `name`: the route has no valid key for the request.
  * - `inputs`: the method can use something that is not in the key, such as `@Req()`.
- * - `arguments`: the method's arguments cannot be part of a key.
+ * - `arguments`: the method's arguments, or the user or the session that it can read, cannot be part of a key.
  * - `decorator`: a decorator above `@Cached` wraps a method that is not known to be asynchronous.
  * - `paused`: the route follows a database, and has had too few hits.
  */
 export type BypassReason = keyof typeof bypassReasons;
+
+const unkeyable = `has a function, private state, a cycle or more than ${argumentValuesMax} values`;
 
 /** A description of each reason to bypass the cache, for the messages of the `logDecisions` option. */
 export const bypassReasons = {
@@ -40,7 +46,7 @@ export const bypassReasons = {
   user: 'the route is private and its user function did not identify a user.',
   name: 'the route has no valid cache key for this request.',
   inputs: 'the method can use the request, the response or a request-scoped provider.',
-  arguments: `an argument has a function, private state, a cycle or more than ${argumentValuesMax} values.`,
+  arguments: `an argument, the user or the session ${unkeyable}.`,
   decorator: 'a decorator above @Cached wraps a method that is not known to be asynchronous.',
   paused: 'the route had so few hits that caching it cost more than it saved.',
 } as const;
@@ -50,12 +56,32 @@ interface FoundKey {
   readonly key: CacheKey;
   /** The part of `key` that comes from the request headers. */
   readonly headers: string | undefined;
+  /** The digest of those forms of the URL that `key` lacks. */
+  readonly urls: string | undefined;
+}
+
+/** The key of a call of the method, with the values in its digest. */
+export interface KeyedCall extends CallKey {
+  readonly kind: 'key';
+  /** The key without the digest. */
+  readonly resource: CacheKey;
+  readonly parameters: readonly unknown[];
+  /** The result of the option `inputs`, or else the user and the session. */
+  readonly others: unknown;
+}
+
+interface Bypass {
+  readonly kind: 'bypass';
+  readonly because: BypassReason;
 }
 
 /** The key under which a request is served, or the reason why it bypasses the cache. */
-export type RequestKey = FoundKey | { readonly kind: 'bypass'; readonly because: BypassReason };
+export type RequestKey = FoundKey | Bypass;
 
 type KeyedRequest = Pick<IncomingRequest, 'method' | 'url' | 'originalUrl' | 'headers' | 'params' | 'query'>;
+
+/** On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`. */
+type WithUser = { readonly user?: unknown; readonly raw?: WithUser };
 
 const userLengthMax = 256;
 const varyValueLengthMax = 256;
@@ -65,8 +91,6 @@ interface MethodCall {
   readonly request: IncomingRequest;
   readonly context: ExecutionContext;
   readonly parameters: readonly unknown[];
-  /** Whether a decorator above `@Cached` has made the call. */
-  readonly isWrapped: boolean;
 }
 
 /** Finds the part of the key that comes from the URL, the headers and the host, before a later step can change them. */
@@ -82,11 +106,16 @@ export function keyAtStart(runtime: CacheRuntime, route: Route, request: Incomin
   }
   const headers = headerKeyOf(runtime, options).variantOf(request);
   const key = keyForHost(runtime, headers === undefined ? resource : variantOf(resource, headers), request.headers);
-  return key === undefined ? bypass('name') : { kind: 'key', key, headers };
+  return key === undefined ? bypass('name') : { kind: 'key', key, headers, urls: urlsOf(route, request) };
 }
 
 /** Completes the key with the user, the language and the arguments. Call it once for each request. */
-export function keyAtCall(runtime: CacheRuntime, route: Route, found: RequestKey, call: MethodCall): RequestKey {
+export function keyAtCall(
+  runtime: CacheRuntime,
+  route: Route,
+  found: RequestKey,
+  call: MethodCall,
+): KeyedCall | Bypass {
   const { options, name } = route;
   const { request } = call;
   const { advice } = runtime;
@@ -107,30 +136,68 @@ export function keyAtCall(runtime: CacheRuntime, route: Route, found: RequestKey
   }
   const translated = keyForLanguage(key, request);
   if (translated === undefined) return bypass('name');
-  // A wrapper with a queue may make this call for another request, whose result the key does not determine.
-  const isDetermined = options.key !== undefined && options.ignoreHeaders?.includes('*') === true && !call.isWrapped;
-  const digest = digestOfArguments(inputsOf(options, call, isDetermined ? [] : call.parameters));
-  if (digest === undefined) return (advice.unkeyableArguments(name, bypassReasons.arguments), bypass('arguments'));
-  return { kind: 'key', key: routeVariantOf(translated, `${route.number} ${digest}`), headers };
+  return keyWithInputs(runtime, route, routeVariantOf(translated, `${route.number} ${found.urls}`), call);
+}
+
+function keyWithInputs(runtime: CacheRuntime, route: Route, resource: CacheKey, call: MethodCall): KeyedCall | Bypass {
+  const { user, inputs } = route.options;
+  const { request, context } = call;
+  let { parameters } = call;
+  let values = parameters;
+  let others = inputs?.(request);
+  // With either option, the method may take the request itself.
+  if (user !== undefined || inputs !== undefined) {
+    const isHidden = (parameter: unknown): boolean => isPartOfRequest(context, parameter);
+    const readsCaller = inputs === undefined && (route.hiddenInput !== undefined || parameters.some(isHidden));
+    if (readsCaller) others = callerOf(request);
+    const last = readsCaller ? textOf([others], (name, { value }) => isTokenClaim(name, value)) : others;
+    if (readsCaller && last === undefined)
+      return (runtime.advice.unkeyableUser(route.name, unkeyable), bypass('arguments'));
+    parameters = parameters.map((each) => (isHidden(each) ? undefined : each));
+    values = [...parameters, last];
+  }
+  const digest = digestOfArguments(values);
+  if (digest === undefined) return (runtime.advice.unkeyableArguments(route.name, unkeyable), bypass('arguments'));
+  const ignored = ignoredLocals(runtime, route);
+  return { kind: 'key', key: `${resource} ${digest}`, resource, ignored, parameters, others };
 }
 
 /** Whether the value is the request, the response, the `next` function or the session. */
 export function isPartOfRequest(context: ExecutionContext, value: unknown): boolean {
-  const { session } = context.getArgByIndex<{ readonly session?: unknown }>(0);
-  return Object(value) === value && (context.getArgs().includes(value) || value === session);
+  if (typeof value !== 'object' && typeof value !== 'function') return false;
+  const given = context.getArgs<[{ readonly session?: unknown }, ...unknown[]]>();
+  return value !== null && (given.includes(value) || value === given[0].session);
 }
 
 /** Records for the advice in the log that the request has to load its entry. */
-export function noteMiss(runtime: CacheRuntime, route: Route, request: IncomingRequest, key: CacheKey): void {
+export function noteMiss(
+  runtime: CacheRuntime,
+  route: Route,
+  request: IncomingRequest,
+  key: CacheKey,
+  call: KeyedCall,
+): void {
+  const { options, name, stores, hitCount } = route;
   const now = runtime.scheduler.now();
   const isFresh = (other: CacheKey): boolean => now < (heldUnder(runtime.state, other)?.freshUntil ?? now);
-  const headers = headerKeyOf(runtime, route.options).headersOf(request);
-  runtime.advice.missed(route.options, route.name, { key, resource: withoutHeaders(key), headers }, isFresh);
+  const headers = headerKeyOf(runtime, options).headersOf(request);
+  const inputs = [
+    ...stores.read(call.ignored),
+    dataOf('arguments', call.parameters),
+    dataOf(options.inputs === undefined ? 'request' : 'inputs', call.others),
+  ].flatMap((data) => [...data]);
+  const resource = withoutHeaders(call.resource);
+  runtime.advice.missed(options, name, { key, resource, headers, inputs, hitCount }, isFresh);
+}
+
+/** Returns the names in the option `ignoreLocals` of the module and of the route. */
+export function ignoredLocals({ config }: CacheRuntime, { options }: Route): readonly string[] {
+  return options.ignoreLocals?.concat(config.ignoreLocals) ?? config.ignoreLocals;
 }
 
 /** Returns the request-scoped providers that keep the route from being cached. */
-export function unignoredProviders({ config }: CacheRuntime, { sharedProviders }: Route): readonly string[] {
-  return sharedProviders.filter((name) => !config.ignoreLocals.includes(name));
+export function unignoredProviders(runtime: CacheRuntime, route: Route): readonly string[] {
+  return route.sharedProviders.filter((name) => !ignoredLocals(runtime, route).includes(name));
 }
 
 /**
@@ -147,13 +214,14 @@ export function credentialIn(
   return hasHeader(request, 'cookie') && route.vary?.includes('cookie') !== true ? 'cookie' : undefined;
 }
 
-function bypass(because: BypassReason): RequestKey {
+function bypass(because: BypassReason): Bypass {
   return { kind: 'bypass', because };
 }
 
 function reasonToBypass(runtime: CacheRuntime, route: Route, request: IncomingRequest): BypassReason | undefined {
   if (request.method !== 'GET' && request.method !== 'HEAD') return 'method';
-  if (route.hiddenInput !== undefined || unignoredProviders(runtime, route).length > 0) return 'inputs';
+  const hasHiddenInput = route.hiddenInput !== undefined && route.options.scope !== 'private';
+  if (hasHiddenInput || unignoredProviders(runtime, route).length > 0) return 'inputs';
   if (hasBody(request)) return 'request-body';
   return identityIn(request, route.options) ?? (runtime.mode.isPaused(route.options) ? 'paused' : undefined);
 }
@@ -161,8 +229,7 @@ function reasonToBypass(runtime: CacheRuntime, route: Route, request: IncomingRe
 /** Returns what identifies the request's user, unless the route caches such requests. */
 function identityIn(request: IncomingRequest, options: CachedOptions): BypassReason | undefined {
   if (options.public === true || options.scope === 'private') return undefined;
-  // On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`.
-  const { user, raw } = request as { readonly user?: unknown; readonly raw?: { readonly user?: unknown } };
+  const { user, raw } = request as WithUser;
   return credentialIn(request, options) ?? (user || raw?.user ? 'authenticated' : undefined);
 }
 
@@ -173,14 +240,21 @@ function hasHeader({ headers, raw, rawHeaders = raw?.rawHeaders ?? [] }: Request
   return headers[name] !== undefined || rawHeaders.some(isName);
 }
 
-/** With `user` or `inputs`, the application has declared what the method reads from the request. */
-function inputsOf(
-  { user, inputs }: CachedOptions,
-  { request, context }: MethodCall,
-  parameters: readonly unknown[],
-): readonly unknown[] {
-  if (user === undefined && inputs === undefined) return parameters;
-  return [...parameters.map((each) => (isPartOfRequest(context, each) ? undefined : each)), inputs?.(request)];
+/** Returns a digest of the URL as it arrived and as it was routed, unless the key has it or is declared to need none. */
+function urlsOf({ options, hasSeveralMounts }: Route, request: IncomingRequest): string | undefined {
+  const { key, ignoreHeaders } = options;
+  // Only the URL tells the mounts of one controller apart.
+  if (key !== undefined && ignoreHeaders?.includes('*') === true && !hasSeveralMounts) return '';
+  const { url, originalUrl = url } = request;
+  const arrived = arrivedUrlOf(nodeRequestOf(request)) ?? originalUrl;
+  if (arrived !== url || originalUrl !== url) return digestOfArguments([arrived, originalUrl, url]);
+  return key === undefined ? '' : digestOf(url);
+}
+
+/** Returns the parts of the request that say who the caller is. */
+function callerOf(request: IncomingRequest): object {
+  const { user, raw } = request as WithUser;
+  return { user, raw: { user: raw?.user === user ? undefined : raw?.user }, session: sessionOf(request) };
 }
 
 /** Returns the user's ID in an unambiguous form, or undefined if a part of it is missing. */

@@ -1,4 +1,4 @@
-import { fastifyCookiesOf, sessionDataOf } from '../integrations/deferred-cookies.js';
+import { fastifyCookiesOf, sessionJsonOf } from '../integrations/deferred-cookies.js';
 import type { UnshareableReason } from '../serving/response/unshareable-response.js';
 import type { HttpResponse } from './http-response.js';
 
@@ -35,6 +35,6 @@ export class ResponseMarks {
 
   private currentCookies(): readonly unknown[] {
     const { request, response } = this;
-    return [response.header('set-cookie'), sessionDataOf(request), ...fastifyCookiesOf(response.given)];
+    return [response.header('set-cookie'), sessionJsonOf(request), ...fastifyCookiesOf(response.given)];
   }
 }

@@ -27,7 +27,15 @@ import { logBypass, logDecision } from './decision-log.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { hasClientLeft, nodeRequestOf } from './node-request.js';
-import { bypassReasons, keyAtCall, keyAtStart, sharedKey, type BypassReason, type RequestKey } from './request-key.js';
+import {
+  bypassReasons,
+  keyAtCall,
+  keyAtStart,
+  sharedKey,
+  type BypassReason,
+  type KeyedCall,
+  type RequestKey,
+} from './request-key.js';
 import { ResponseMarks } from './response-marks.js';
 import type { Route } from './route.js';
 import { isErrorOfAnother, ownErrorOf, RouteLoad } from './route-load.js';
@@ -131,14 +139,14 @@ export class RouteCall {
   keyFor(
     parameters: readonly unknown[],
     { isWrapped, mustNotWait }: { readonly isWrapped: boolean; readonly mustNotWait: boolean },
-  ): CacheKey | undefined {
+  ): KeyedCall | undefined {
     const { runtime, route, request, context } = this;
     // A step that retries wants a new result.
     if (context[called] === true) return undefined;
     context[called] = true;
     this.isWrapped = isWrapped;
-    const found = keyAtCall(runtime, route, this.found, { request, context, parameters, isWrapped });
-    if (found.kind === 'key' && !mustNotWait) return found.key;
+    const found = keyAtCall(runtime, route, this.found, { request, context, parameters });
+    if (found.kind === 'key' && !mustNotWait) return found;
     const because = (this.bypassed = found.kind === 'bypass' ? found.because : 'decorator');
     logBypass(runtime, request, bypassReasons[because]);
     runtime.counters.bypasses += 1;
@@ -162,8 +170,11 @@ export class RouteCall {
   }
 
   /** Returns the result for the key, from the cache or from the method. A hit is usually returned synchronously. */
-  serve(key: CacheKey, method: Method, parameters: readonly unknown[], mayLookAgain = true): unknown {
-    const loadOf = (): RouteLoad => (this.load ??= new RouteLoad(this, key, method, parameters));
+  serve(keyed: KeyedCall, method: Method, parameters: readonly unknown[], mayLookAgain = true): unknown {
+    const { stores } = this.route;
+    const { version } = stores;
+    const key = stores.keyOf(keyed);
+    const loadOf = (): RouteLoad => (this.load ??= new RouteLoad(this, keyed, key, method, parameters));
     const served = this.cache.lookUp(key, () => loadOf().run(), this.termsOf(key));
     if (!(served instanceof Promise) && served.entry.approval?.isGiven === true) return this.resultOf(served);
     const callItself = (): unknown => {
@@ -171,9 +182,16 @@ export class RouteCall {
       if (this.hasEnded && !this.isWrapped) return rejectDepartedWaiter();
       return this.load === undefined ? this.callDirectly(method, parameters) : this.load.callDirectly();
     };
+    // While this request waited, a load may have found an async store in which their data differ.
+    const hasOtherKey = (): boolean => stores.version !== version && stores.keyOf(keyed) !== key;
+    const serveAgain = (): unknown =>
+      mayLookAgain && !this.hasEnded && this.load === undefined
+        ? this.serve(keyed, method, parameters, false)
+        : (this.noteUnshared('store'), callItself());
     return Promise.resolve(served).then(
       async (found) => {
         const isOwn = found.entry.approval === this.load?.approval;
+        if (!isOwn && hasOtherKey()) return serveAgain();
         if (isOwn || (await isApproved(this.runtime, key, found.entry))) return this.resultOf(found);
         this.noteUnshared('unapproved');
         return callItself();
@@ -183,10 +201,11 @@ export class RouteCall {
           const isOwn = error.request === nodeRequestOf(this.request);
           // The request that ran the load has gone, so one of those that waited can take its place.
           if (error.because === 'ended' && !isOwn && mayLookAgain && !this.hasEnded)
-            return this.serve(key, method, parameters, false);
+            return this.serve(keyed, method, parameters, false);
           this.noteUnshared(error.because);
           return isOwn && this.load?.hasResult === true ? this.unwrap(error.result) : callItself();
         }
+        if (this.load?.hasResult !== false && hasOtherKey()) return serveAgain();
         if (!isErrorOfAnother(error, this)) return rejectAsHttp(ownErrorOf(error));
         return hasClientLeft(this.request, this.response.given) && !this.hasEnded
           ? rejectDepartedWaiter()
@@ -225,6 +244,7 @@ export class RouteCall {
 
   private resultOf(served: Served): unknown {
     const { entry } = (this.served = served);
+    if (served.as.kind === 'hit') this.route.hitCount += 1;
     this.load?.restoreResponse();
     this.isAbsent = entry.kind === 'absence';
     if (entry.kind === 'absence') return undefined;

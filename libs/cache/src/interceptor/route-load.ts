@@ -18,13 +18,15 @@ import { UnshareableResponse, type UnshareableReason } from '../serving/response
 import { compareVersions } from '../core/version.js';
 import { decide } from './approval.js';
 import { declaredCacheControl } from './declared-headers.js';
+import { FetchWatch } from './fetch-watch.js';
 import { hasClientLeft, nodeRequestOf } from './node-request.js';
 import { onlyValueOf, overflow } from './only-value.js';
-import { isPartOfRequest, noteMiss } from './request-key.js';
+import { isPartOfRequest, noteMiss, type KeyedCall } from './request-key.js';
 import { RequestState } from './request-state.js';
 import { ResponseChanges } from './response-changes.js';
 import type { Method, RouteCall } from './route-call.js';
 import { learnVary } from './route-headers.js';
+import { storeOf } from './route-stores.js';
 import { isAboutRequest } from './served-errors.js';
 
 /**
@@ -53,11 +55,14 @@ export class RouteLoad {
   private readonly running = new Subscription();
   private readonly changes: ResponseChanges;
   private readonly state: RequestState;
+  /** False if the method has fetched a store that the key lacks, so that its outcome is for no other request. */
+  private hasCompleteKey = true;
   /** Copies of the arguments for later calls, because a method may change its own. */
   private unused: readonly unknown[] | undefined;
 
   constructor(
     private readonly call: RouteCall,
+    private readonly keyed: KeyedCall,
     private readonly key: CacheKey,
     private readonly method: Method,
     private readonly parameters: readonly unknown[],
@@ -68,13 +73,23 @@ export class RouteLoad {
 
   /** @throws UnshareableResponse if the result cannot be shared, or the error that the method throws. */
   async run(): Promise<LoadedResponse> {
+    const { stores } = this.call.route;
+    const watch = new FetchWatch((storage) => {
+      const name = stores.learn(storage, this.keyed, this.key);
+      if (name !== undefined) this.state.addStore(name, storeOf(storage));
+    });
     try {
-      return await this.load();
+      try {
+        return await this.load(watch);
+      } finally {
+        watch.stop();
+        this.hasCompleteKey &&= watch.runAtStart(() => stores.keyOf(this.keyed)) === this.key;
+      }
     } catch (error) {
       if (error instanceof UnshareableResponse) throw error;
       // A method may throw the same object on every failure.
       errorOwners.delete(error as object);
-      if (this.changes.isEmpty() && !isAboutRequest(error) && !this.hasEnded) throw error;
+      if (this.changes.isEmpty() && !isAboutRequest(error) && !this.hasEnded && this.hasCompleteKey) throw error;
       const owned = Object(error) === error ? (error as object) : new ThrownPrimitive('', { cause: error });
       errorOwners.set(owned, this.call);
       throw owned;
@@ -95,7 +110,8 @@ export class RouteLoad {
     if (entry.approval !== approval || approval.isGiven === false) return undefined;
     const hasFailed = outcome === 'error';
     if (approval.isGiven === true && !hasFailed) return undefined;
-    const because = hasFailed ? 'unapproved' : (this.reasonInResponse() ?? this.joinLateGroups(entry));
+    const withheld = hasFailed ? 'unapproved' : this.hasCompleteKey ? undefined : 'store';
+    const because = withheld ?? this.reasonInResponse() ?? this.joinLateGroups(entry);
     decide(this.call.runtime, this.key, approval, because === undefined);
     return because;
   }
@@ -110,20 +126,21 @@ export class RouteLoad {
     return hasEnded || response.isSent || hasClientLeft(request, response.given);
   }
 
-  private async load(): Promise<LoadedResponse> {
+  private async load(watch: FetchWatch): Promise<LoadedResponse> {
     const { runtime, route, request, response, scope } = this.call;
     const unshareable = (because: UnshareableReason, result?: unknown): Error =>
       new UnshareableResponse(because, nodeRequestOf(request), result, response.status);
     // A step that has ended may have taken back what it provided for the method, such as a connection.
     this.hasResult = false;
     if (this.call.hasEnded) throw unshareable('ended');
-    noteMiss(runtime, route, request, this.key);
+    noteMiss(runtime, route, request, this.key, this.keyed);
     inheritSources(runtime, scope.sources);
     currentLoad()?.inheritTtl(scope.inheritedTtlMs);
     inheritExpiry(runtime, scope.expiresAt);
     currentLoad()?.groups.push(...scope.groups);
-    const returned: unknown = await this.method(this.prepareCall());
-    const result = isObservable(returned) ? await onlyValueOf(returned, this.running) : returned;
+    const parameters = this.prepareCall();
+    const returned: unknown = await watch.run(() => this.method(parameters));
+    const result = isObservable(returned) ? await watch.run(() => onlyValueOf(returned, this.running)) : returned;
     this.hasResult = result !== overflow;
     route.isStreaming = result === overflow || isObservable(result);
     const because = this.reasonInResult(result) ?? this.reasonInResponse() ?? this.reasonInEffects();
@@ -131,7 +148,9 @@ export class RouteLoad {
     const loaded = { ...loadedFrom(result), approval: this.approval, headers: this.changes.headers() };
     if (loaded.absent === true || !isReadOnce(loaded.value)) return loaded;
     const { value } = loaded;
-    const body = isStreamedBody(value) ? await bufferStream(value, runtime.config.streamBytesMax) : value;
+    const body = isStreamedBody(value)
+      ? await watch.run(() => bufferStream(value, runtime.config.streamBytesMax))
+      : value;
     if (body instanceof BufferedStream) return { ...loaded, value: body };
     throw unshareable('body', body);
   }

@@ -10,13 +10,18 @@ import {
 } from '@nestjs/core';
 
 import { inspectProvider, targetOf } from '../integrations/inspect-provider.js';
-import { clsStoreReader } from '../integrations/nestjs-cls.js';
+import { clsStoreProvider, type StoreProvider } from '../integrations/nestjs-cls.js';
+import { isObserveModule } from '../integrations/observe.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
+import type { Storage } from './fetch-watch.js';
 import { handlerOf } from './path-key.js';
 import { callRestorer } from './route-call.js';
+import { RouteStores } from './route-stores.js';
 import type { Route } from './route.js';
 
 type Wrapper = ReturnType<DiscoveryService['getControllers']>[number];
+
+type NamedStore = StoreProvider & { readonly name: string; readonly isOfTracer: boolean };
 
 /** A method of a controller, with or without `@Cached`. */
 export interface ControllerMethod {
@@ -46,7 +51,7 @@ let routeCount = 0;
 /** Finds the cached routes of one application, and the code around them. */
 export class RouteSurvey {
   private readonly routes = new Map<CachedOptions, Map<object, Route>>();
-  private storeReaders: readonly (readonly [name: string, read: () => unknown])[] | undefined;
+  private providedStores: readonly NamedStore[] | undefined;
 
   constructor(
     private readonly modules: ModulesContainer,
@@ -104,9 +109,9 @@ export class RouteSurvey {
     const { options, controller } = method;
     const methodName = handlerOf(options)?.methodName ?? '';
     const parameters = parametersOf(controller, methodName);
-    const wrapper = this.controllers().find(({ metatype }) => metatype === controller);
-    const scoped = scopedDependenciesOf(wrapper);
-    const interceptors = this.interceptorsOf({ ...method, host: wrapper?.host });
+    const mounts = this.controllers().filter(({ metatype }) => metatype === controller);
+    const scoped = mounts.flatMap(scopedDependenciesOf);
+    const interceptors = this.interceptorsOf({ ...method, host: mounts[0]?.host });
     const ofInterceptors = interceptors.flatMap((step) => scopedDependenciesOf(step as Wrapper));
     const inputs = [
       ...parameters.flatMap(({ type }) => openParameters[type] ?? []),
@@ -116,7 +121,8 @@ export class RouteSurvey {
       name: `${(controller as { readonly name: string }).name}.${String(methodName)}`,
       number: ++routeCount,
       options,
-      hiddenInput: options.user === undefined && options.inputs === undefined ? inputs[0] : undefined,
+      hiddenInput: options.inputs === undefined ? inputs[0] : undefined,
+      hasSeveralMounts: mounts.length > 1,
       // `RequestState` inspects the request itself.
       sharedProviders: scoped
         .filter((each) => each.token !== REQUEST && ofInterceptors.includes(each))
@@ -127,7 +133,10 @@ export class RouteSurvey {
       hasOtherInterceptors: !interceptors.every(isCache),
       hasLaterInterceptors: !interceptors.slice(interceptors.findIndex(isCache) + 1).every(isCache),
       isStreaming: false,
-      asyncStores: () => this.readers().map(([name, read]) => [name, inspectProvider(read, undefined)]),
+      hitCount: 0,
+      stores: new RouteStores((storage) => this.nameOf(storage)),
+      asyncStores: () =>
+        this.stores().map(({ name, read, isOfTracer }) => [name, inspectProvider(read, undefined), isOfTracer]),
     };
   }
 
@@ -135,12 +144,19 @@ export class RouteSurvey {
     return [...this.modules.values()].flatMap(({ controllers }) => [...controllers.values()]);
   }
 
-  private readers(): NonNullable<typeof this.storeReaders> {
-    return (this.storeReaders ??= [...this.modules.values()]
+  private nameOf(storage: Storage): string | undefined {
+    const providers = this.stores().filter((each) => inspectProvider(() => each.uses(storage), false));
+    if (providers.some(({ isOfTracer }) => isOfTracer)) return undefined;
+    return providers[0]?.name ?? (inspectProvider(() => storage.name, '') || 'AsyncLocalStorage');
+  }
+
+  private stores(): readonly NamedStore[] {
+    return (this.providedStores ??= [...this.modules.values()]
       .flatMap(({ providers }) => [...providers.values()])
       .flatMap((provider) => {
-        const read = inspectProvider(() => storeReaderOf(provider), undefined);
-        return read === undefined ? [] : [[String(provider.name), read] as const];
+        const store = inspectProvider(() => storeProviderOf(provider), undefined);
+        const isOfTracer = isObserveModule(provider.host?.name);
+        return store === undefined ? [] : [{ ...store, name: String(provider.name), isOfTracer }];
       }));
   }
 }
@@ -167,11 +183,14 @@ export function parametersOf(
   return keys.map((key) => key.split(':')).map(([type = '', index]) => ({ type, index: Number(index) }));
 }
 
-function storeReaderOf({ name, instance }: Wrapper): (() => unknown) | undefined {
-  if (!(instance instanceof AsyncLocalStorage)) return clsStoreReader(name, instance);
+function storeProviderOf({ name, instance }: Wrapper): StoreProvider | undefined {
+  if (!(instance instanceof AsyncLocalStorage)) return clsStoreProvider(name, instance);
   // Node.js keeps one store for a storage, and another for a proxy of it. The application may use either.
   const storage = targetOf(instance);
-  return (): unknown => storage.getStore() ?? instance.getStore();
+  return {
+    read: (): unknown => storage.getStore() ?? instance.getStore(),
+    uses: (other) => other === storage || other === instance,
+  };
 }
 
 /** Returns the request-scoped providers that a class injects, directly or indirectly. An instance has none. */

@@ -91,6 +91,12 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
       expect([await body(name), await body(name), warnings()]).toEqual([{ call: 1 }, { call: 1 }, []]);
     });
 
+    it("has hits although the handler fetches the tracer's store, with its trace ID", async () => {
+      const { body } = await start<AsyncLocalStorage<unknown>>({ handler: (storage) => void storage.getStore() });
+
+      expect([await body(name), await body(name)]).toEqual([{ call: 1 }, { call: 1 }]);
+    });
+
     it('never shows a field that the interceptor hides because of a flag in an async store', async () => {
       const { body, warnings } = await start<Privacy>({
         state: () => new Privacy(),
@@ -125,7 +131,7 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
         const { body, warnings } = await startWith(hidden, change);
 
         expect([await body(name), await body(name)]).toEqual([1, 2].map((call) => ({ call, isHidden })));
-        expect(warnings()).toEqual([expect.stringMatching(/because "state\.(0|\w+\.members)" changed/)]);
+        expect(warnings()).toEqual([expect.stringMatching(/because "state\.(0", "state|\w+)\.members" changed/)]);
       });
 
       it('has hits if the handler leaves the members as they are', async () => {
@@ -164,11 +170,11 @@ describe.each(adapters)('a cached route behind an interceptor, on %s', (_, adapt
         2,
       ],
       [
-        'compares a Set no deeper than an array',
+        'notices a change to an array and a Set in a nested object',
         () => ({ loader: { keys: [], seen: new Set() } }),
         ({ loader }: { loader: { keys: string[]; seen: Set<string> } }) =>
           loader.keys.push('a') && loader.seen.add('a'),
-        1,
+        2,
       ],
     ])('%s', async (_what, create, change, call) => {
       const { body } = await start<never>({

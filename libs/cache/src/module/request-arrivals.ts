@@ -18,6 +18,8 @@ import { RouteSurvey } from '../interceptor/route-survey.js';
 
 interface FastifyLike {
   addHook(name: 'onRequest', hook: (request: object, reply: object, next: () => void) => void): void;
+  readonly genReqId: (request: object) => string;
+  setGenReqId(generate: (request: object) => string): void;
 }
 
 /**
@@ -71,8 +73,13 @@ export class RequestArrivals implements OnModuleInit {
         else next();
       });
     };
-    if (httpAdapter.getType() === 'fastify') httpAdapter.getInstance<FastifyLike>().addHook('onRequest', cacheArrival);
-    else httpAdapter.use(cacheArrival);
+    if (httpAdapter.getType() !== 'fastify') return void httpAdapter.use(cacheArrival);
+    const fastify = httpAdapter.getInstance<FastifyLike>();
+    const { genReqId } = fastify;
+    // Middleware runs before the hook, and overwrites the URL that `rewriteUrl` has saved. The ID is generated earlier,
+    // unless the request has the header `requestIdHeader`.
+    fastify.setGenReqId((request) => (noteArrival(this.cache.runtime, request), genReqId.call(fastify, request)));
+    fastify.addHook('onRequest', cacheArrival);
   }
 
   /**

@@ -71,9 +71,9 @@ export class RouteAdvice implements OnModuleInit {
     const route = this.survey.describe(method);
     const shared = unignoredProviders(this.cache.runtime, route).map(
       (provider) =>
-        `${route.name} can leave a value for an interceptor in the request-scoped provider ${provider}, which a hit would not do. If it leaves none, add ${JSON.stringify(provider)} to ignoreLocals in the options of CoherentCacheModule`,
+        `${route.name} can leave a value for an interceptor in the request-scoped provider ${provider}, which a hit would not do. If it leaves none, set ignoreLocals: [${JSON.stringify(provider)}] in @Cached`,
     );
-    if (route.hiddenInput === undefined) return shared;
+    if (route.hiddenInput === undefined || route.options.scope === 'private') return shared;
     return [
       `${route.name} can read anything through ${route.hiddenInput}. Pass the method what it needs with a parameter decorator, or return everything that it reads there from the option inputs of @Cached`,
       ...shared,

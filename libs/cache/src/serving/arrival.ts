@@ -11,10 +11,11 @@ const stamp = Symbol('arrival');
 interface Stamp {
   readonly store: CacheStore;
   readonly tick: number;
+  readonly url: string | undefined;
   readonly other: Stamp | undefined;
 }
 
-type Stamped = { [stamp]?: Stamp };
+type Stamped = { [stamp]?: Stamp; readonly originalUrl?: string; readonly url?: string };
 
 /** Advances the logical clock that orders loads and invalidations, and returns the start time for a new load. */
 export function arrive(runtime: CacheRuntime): number {
@@ -27,7 +28,13 @@ export function arrive(runtime: CacheRuntime): number {
  */
 export function noteArrival(runtime: CacheRuntime, request: object): void {
   if (arrivalOf(runtime, request) !== undefined) return;
-  (request as Stamped)[stamp] = { store: runtime, tick: arrive(runtime), other: (request as Stamped)[stamp] };
+  const { [stamp]: other, originalUrl, url } = request as Stamped;
+  (request as Stamped)[stamp] = { store: runtime, tick: arrive(runtime), url: other?.url ?? originalUrl ?? url, other };
+}
+
+/** Returns the URL with which the request arrived. On Fastify, middleware overwrites `originalUrl`. */
+export function arrivedUrlOf(request: object): string | undefined {
+  return (request as Stamped)[stamp]?.url;
 }
 
 export function arrivalOf(store: CacheStore, request: object): number | undefined {

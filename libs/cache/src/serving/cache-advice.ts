@@ -63,7 +63,15 @@ export class CacheAdvice {
   unkeyableArguments(route: string, problem: string): void {
     this.once(
       `arguments ${route}`,
-      `A request for ${route} was not cached, because ${problem} Pass the method only the data that it needs, such as an ID`,
+      `A request for ${route} was not cached, because an argument ${problem}. Pass the method only the data that it needs, such as an ID`,
+    );
+  }
+
+  unkeyableUser(route: string, problem: string): void {
+    this.once(
+      `caller ${route}`,
+      `A request for ${route} was not cached, because the method can read request.user and the session, and one of them ${problem}. ` +
+        'Return what the method reads there, such as a role, from the option inputs of @Cached',
     );
   }
 
@@ -73,7 +81,7 @@ export class CacheAdvice {
       `local ${route}`,
       `A response of ${route} was not cached, because ${names} changed while the method ran. ` +
         'A hit would not repeat that change for a template or an interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
-        `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule`,
+        `If no response depends on it, set ignoreLocals: [${names}] in @Cached`,
     );
   }
 
@@ -147,12 +155,13 @@ export class CacheAdvice {
 
   private explainMisses({ vary }: Route, name: string, cause: MissCause | undefined): void {
     if (cause === undefined) return;
-    if (cause.kind === 'cookie')
+    if (cause.isCookie)
       this.once(
         `cookie ${name}`,
         `Most misses of ${name} are requests that bypass the cache because they have a Cookie header, which may be only an analytics cookie. ` +
           `If the response is the same for all users, set public: true in @Cached. Otherwise, set scope: 'private' and user`,
       );
+    if (cause.inputs.length > 0) this.once(`inputs ${name}`, adviceOnInputs(name, cause.inputs));
     const undeclared = cause.headers.filter((header) => vary?.includes(header) !== true);
     if (undeclared.length > 0)
       this.once(
@@ -168,6 +177,17 @@ export class CacheAdvice {
     this.given.add(topic);
     this.logger.warn(text);
   }
+}
+
+function adviceOnInputs(route: string, names: readonly string[]): string {
+  const inStores = names.filter((name) => !/^(arguments|inputs|request)\b/.test(name));
+  return (
+    `${route} has almost no hits, because these inputs differ between its requests: ${quoted(names)}` +
+    (inStores.length < names.length
+      ? ". Give the method only the data that it needs, as with @Headers('accept-language'), or return only that from the option inputs of @Cached"
+      : '') +
+    (inStores.length > 0 ? `. If no response depends on them, set ignoreLocals: [${quoted(inStores)}] in @Cached` : '')
+  );
 }
 
 function quoted(names: readonly string[]): string {

@@ -46,10 +46,8 @@ export interface KeepingOptions {
    */
   readonly ignoreHeaders?: readonly string[] | undefined;
   /**
-   * Values that a cached method sets and that no response depends on, such as `'request.startTime'` or
-   * `'res.locals.timer'`. They do not prevent caching, and are not set on a hit. Use the names from the cache's warning.
-   * A name also covers the value's properties. It may also be that of a request-scoped provider that a controller
-   * shares with an interceptor. Default: none.
+   * Values that no response of any route depends on, such as `'request.startTime'`. They have the same effect as in
+   * {@link CachedOptions.ignoreLocals}, which is safer because it covers one route. Default: none.
    */
   readonly ignoreLocals?: readonly string[] | undefined;
   /**

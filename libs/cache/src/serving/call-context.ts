@@ -73,19 +73,26 @@ export interface WriteScope {
 
 /**
  * One level of nested cache calls, such as loads and writes, in the async context. A timer that outlives the call that
- * created it still sees the call's frame, but with `isOver` set.
+ * created it still sees the call's frame, but with `isOver` set. It is a class, because a store that is a plain
+ * object would count as an input of a route.
  */
-interface Frame {
-  readonly scope: object;
-  readonly outer: Frame | undefined;
-  isOver: boolean;
+class Frame {
+  isOver = false;
+
+  constructor(
+    readonly scope: object,
+    readonly outer: Frame | undefined,
+  ) {}
 }
 
 const frames = new AsyncLocalStorage<Frame | undefined>();
 
 /** Runs `work` with `scope` as the innermost scope of the async context, until `work` calls `end`. */
 export function enter<T>(scope: object, work: (end: () => void) => T): T {
-  const frame: Frame = { scope, outer: find(() => true), isOver: false };
+  const frame = new Frame(
+    scope,
+    find(() => true),
+  );
   return frames.run(frame, work, () => void (frame.isOver = true));
 }
 

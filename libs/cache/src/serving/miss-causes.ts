@@ -6,38 +6,48 @@ export const missesPerSample = 100;
 /** The most resources (keys without their headers) whose loads are remembered, and the most loads for each. */
 const resourcesMax = 4096;
 const loadsPerResourceMax = 3;
-/** The most headers of one request that are compared. */
+/** The most headers and inputs of one request that are compared. */
 const headersMax = 32;
+const inputsMax = 128;
+/** Starts the name of an input. No header's name contains it. */
+const inputMark = ' ';
 
-/** What has caused most of a route's misses. `headers` is empty unless the cause is `headers`. */
+/** What has caused most of a route's misses. */
 export interface MissCause {
-  readonly kind: 'cookie' | 'headers' | 'other';
+  readonly isCookie: boolean;
   readonly headers: readonly string[];
+  readonly inputs: readonly string[];
 }
 
 /** A request that had to load its entry. */
 export interface MissedRequest {
   readonly key: CacheKey;
-  /** The key without its request headers. */
+  /** The key without its request headers and inputs. */
   readonly resource: CacheKey;
   readonly headers: readonly (readonly [name: string, value: string])[];
+  /** The data of the arguments, the user and the async stores. */
+  readonly inputs: MissedRequest['headers'];
+  /** The route's hits so far. */
+  readonly hitCount: number;
 }
 
 interface PastLoad {
   readonly key: CacheKey;
-  /** The hash of each header's value, by name. The values themselves may be long or secret. */
+  /** The hash of each value, by name. The values themselves may be long or secret. */
   readonly hashes: ReadonlyMap<string, number>;
 }
 
 class Sample {
   misses = 0;
   forCookie = 0;
-  forHeaders = 0;
-  readonly byHeader = new Map<string, number>();
+  forValues = 0;
+  hits = 0;
+  hitsAtStart: number | undefined;
+  readonly byName = new Map<string, number>();
 }
 
 /**
- * Finds out whether cookies or request headers keep a route from having hits. It sees only requests that are not hits.
+ * Finds out whether cookies, headers or inputs keep a route from having hits. It sees only requests that are not hits.
  * The methods that record one return the cause if that request completes a sample.
  */
 export class MissCauses {
@@ -57,17 +67,21 @@ export class MissCauses {
 
   /** @param isFresh - Whether a request for that key would be a hit. */
   missed(route: object, request: MissedRequest, isFresh: (key: CacheKey) => boolean): MissCause | undefined {
-    const { key, resource, headers } = request;
+    const { key, resource, headers, inputs, hitCount } = request;
     const past = this.loads.peek(resource) ?? [];
     // A load for a fresh entry only verifies it.
     if (past.length > 0 && isFresh(key)) return undefined;
     const hashes = new Map(headers.slice(0, headersMax).map(([name, value]) => [name.slice(0, 64), hashOf(value)]));
+    for (const [name, value] of inputs.slice(0, inputsMax)) hashes.set(inputMark + name.slice(0, 100), hashOf(value));
     const stored = past.filter((load) => isFresh(load.key));
     this.loads.set(resource, [{ key, hashes }, ...stored].slice(0, loadsPerResourceMax));
     const [fewest = []] = stored.map((load) => differences(hashes, load.hashes)).sort((a, b) => a.length - b.length);
     const sample = this.sampleOf(route);
-    if (fewest.length > 0) sample.forHeaders += 1;
-    for (const name of fewest) sample.byHeader.set(name, (sample.byHeader.get(name) ?? 0) + 1);
+    if (fewest.length > 0) sample.forValues += 1;
+    // Ignoring a header would not have saved a miss whose inputs differ too.
+    for (const name of fewest.some(isInput) ? fewest.filter(isInput) : fewest)
+      sample.byName.set(name, (sample.byName.get(name) ?? 0) + 1);
+    sample.hits = hitCount - (sample.hitsAtStart ??= hitCount);
     return this.count(route);
   }
 
@@ -88,12 +102,18 @@ export class MissCauses {
   }
 }
 
-function causeIn({ misses, forCookie, forHeaders, byHeader }: Sample): MissCause {
-  if (forCookie > misses / 2) return { kind: 'cookie', headers: [] };
-  if (forHeaders <= misses / 2) return { kind: 'other', headers: [] };
-  const most = Math.max(...byHeader.values());
-  const headers = [...byHeader].filter(([, count]) => count === most || count > misses / 2).map(([name]) => name);
-  return { kind: 'headers', headers: headers.sort().slice(0, headersMax) };
+function causeIn({ misses, hits, forCookie, forValues, byName }: Sample): MissCause {
+  if (forValues <= misses / 2) return { isCookie: forCookie > misses / 2, headers: [], inputs: [] };
+  const most = Math.max(...byName.values());
+  const names = [...byName].filter(([, count]) => count === most || count > misses / 2).map(([name]) => name);
+  const headers = names.sort().filter((name) => !isInput(name));
+  // Inputs are meant to separate entries, so they are a problem only if they almost never repeat.
+  const inputs = hits < misses / 10 ? names.filter(isInput).map((name) => name.slice(inputMark.length)) : [];
+  return { isCookie: false, headers: headers.slice(0, headersMax), inputs };
+}
+
+function isInput(name: string): boolean {
+  return name.startsWith(inputMark);
 }
 
 function differences(one: PastLoad['hashes'], other: PastLoad['hashes']): string[] {

@@ -6,6 +6,7 @@ export const unshareableReasons = {
   'set-cookie': 'the response sets a cookie or changes the session, which is meant for one client',
   'cache-control': 'the response is marked as private or no-store',
   vary: 'its Vary header is *, or names a header that was not yet part of the key',
+  store: 'the method reads an async store that was not yet part of the key',
   status: 'the method changes the status',
   header: 'the method changes a header that storeHeaders does not list',
   locals: 'the method changes the request, res.locals, an argument or an async store, which other code may read',
