@@ -57,13 +57,15 @@ export function describeBridge(
   });
 }
 
-/** Tests cached routes with the libraries that translate them, trace them or load their data. */
+/** Tests cached routes with the libraries that translate them, trace them, load their data or keep their context. */
 export function describeRouteLibraries(place: Place): void {
   let languages: Observations<
     Record<'cookie' | 'query' | 'wrapped', unknown> & { profiles: Record<'cached' | 'uncached', string[]> }
   >;
   let traces: Observations<unknown>;
   let documents: Observations<unknown>;
+  let stores: Observations<unknown>;
+  let sessions: Record<string, unknown>;
   let application: string;
   const installed = installAhead(async () => {
     application = join(place().parent, 'integrations');
@@ -71,6 +73,9 @@ export function describeRouteLibraries(place: Place): void {
       ...['nestjs-i18n@10.8.5', 'nestjs-otel@8.1.2', '@sentry/nestjs@11.27.0'],
       ...['mongoose@9.15.2', 'mongoose8@npm:mongoose@8.24.15'],
       ...['@opentelemetry/api@1.10.0', '@opentelemetry/sdk-trace@3.2.0', '@opentelemetry/context-async-hooks@3.2.0'],
+      ...['nestjs-cls@7.1.0', '@nestjs-cls/transactional@4.0.4', 'nestjs-pino@5.3.2', 'pino@10', 'pino-http@11'],
+      ...['@mikro-orm/core@7.2.16', '@mikro-orm/postgresql@7.2.16', 'typeorm@1', 'typeorm-transactional@0.6.1'],
+      ...['express-session@1', '@fastify/cookie@11', '@fastify/session@11', '@fastify/secure-session@8'],
     ];
     await installInto(application, { type: 'module' }, [...installFlags, ...packages]);
     copyFixtures('integrations', join(application, 'src'));
@@ -81,7 +86,16 @@ export function describeRouteLibraries(place: Place): void {
     languages = JSON.parse(await run(application, process.execPath, 'dist/languages.js'));
     traces = JSON.parse(await run(application, process.execPath, 'dist/traces.js'));
     documents = JSON.parse(await run(application, process.execPath, 'dist/documents.js'));
+    stores = JSON.parse(await run(application, process.execPath, 'dist/stores.js'));
+    sessions = JSON.parse(await run(application, process.execPath, 'dist/sessions.js'));
   });
+
+  it.each(['express-session', '@fastify/session', '@fastify/secure-session'])(
+    'has an entry for the data of each session of %s, with a user of TypeORM',
+    (library) => {
+      expect(sessions[library]).toEqual([miss('acme'), miss('globex'), hit('acme')]);
+    },
+  );
 
   describe.each(platforms)('on %s', (platform) => {
     const setups = ['before the cache', 'after the cache', 'after another interceptor and the cache'].flatMap(
@@ -99,6 +113,17 @@ export function describeRouteLibraries(place: Place): void {
       });
       expect(profiles?.cached).toEqual(profiles?.uncached);
       expect(profiles?.cached).toEqual(expect.arrayContaining(['de Drachen', 'fr cerf-volant']));
+    });
+
+    it.each([
+      ...['OpenTelemetry', 'Sentry', 'nestjs-pino', 'nestjs-i18n', 'MikroORM', 'typeorm-transactional'],
+      ...['nestjs-cls with its ID', 'nestjs-cls in a transaction', 'nestjs-cls with a transaction in the method'],
+    ])('serves hits of a method that uses the context of %s', (library) => {
+      expect(stores[library]?.[platform]).toEqual([miss('true'), hit('true'), hit('true')]);
+    });
+
+    it('has an entry for each value in a proxy provider of nestjs-cls', () => {
+      expect(stores['a proxy provider']?.[platform]).toEqual([miss('ann'), miss('bob'), hit('ann')]);
     });
 
     it.each(['8', '9'])('caches the plain results of Mongoose %s on a traced route, but no documents', (version) => {
