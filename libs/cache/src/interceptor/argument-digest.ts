@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { types } from 'node:util';
 
 import { isObjectIdPrototype } from '../integrations/mongoose.js';
-import { hasPrivateState } from '../serving/response/hidden-state.js';
+import { hasMethods, hasPrivateState } from '../serving/response/hidden-state.js';
 
 /** The most values that the arguments of one call may have. A cycle exceeds this too. */
 export const argumentValuesMax = 2_000;
@@ -95,15 +95,6 @@ function contentsOf(value: object, prototype: object | null, omits: Omission | u
 /** A realm's `Object.prototype` has no prototype, and neither has that of a parsed query. */
 function isClass(prototype: object | null): prototype is object {
   return prototype !== null && Object.getPrototypeOf(prototype) !== null;
-}
-
-function hasMethods(prototype: object | null): boolean {
-  if (!isClass(prototype)) return false;
-  const isMethod = (name: string | symbol): boolean => {
-    const { get, value } = Object.getOwnPropertyDescriptor(prototype, name) as PropertyDescriptor;
-    return name !== 'constructor' && typeof (get ?? value) === 'function';
-  };
-  return Reflect.ownKeys(prototype).some(isMethod) || hasMethods(Object.getPrototypeOf(prototype) as object | null);
 }
 
 /** Returns what an instance of a well-known class contains. A subclass may contain more, so it is not recognized. */

@@ -28,7 +28,7 @@ export function hasHiddenState(value: object): boolean {
   return Object.keys(value).length === 0 && Reflect.ownKeys(value).length === 0 && hasMethods(prototype);
 }
 
-function hasMethods(prototype: object): boolean {
+export function hasMethods(prototype: object): boolean {
   if (isBuiltInBase(prototype)) return false;
   const isMethod = (name: PropertyKey): boolean => {
     const member = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
