@@ -252,10 +252,11 @@ describe.each(adapters)("an async store that a route's method fetches, on %s", (
     const method = () => storage.getStore()?.call.tenant;
     const ignoreLocals = ['AsyncLocalStorage.call.id'];
 
-    it('has no hits, and one warning names the ID', async () => {
+    it.each([1, 7])('has no hits, and one warning names only the ID, with %d tenants', async (tenantCount) => {
       const { read, warnings } = await start({ controllers: [route(steps, method)] });
 
-      for (let count = 0; count < 2 * missesPerSample; count++) expect(await read('ann')).toBe('ann');
+      for (let count = 0; count < 2 * missesPerSample; count++)
+        expect(await read(`tenant-${count % tenantCount}`)).toBe(`tenant-${count % tenantCount}`);
 
       expect(warnings).toEqual([
         expect.stringContaining(`set ignoreLocals: ${JSON.stringify(ignoreLocals)} in @Cached`),
@@ -272,20 +273,24 @@ describe.each(adapters)("an async store that a route's method fetches, on %s", (
     });
 
     it.each([
-      ['', 'ann ann bob ann bob'],
-      ['id', 'ann ann! bob ann! bob!'],
-    ])('never ignores another storage if that of the ID has the name %j', async (name, expected) => {
-      const idStorage = new AsyncLocalStorage<number>({ name });
-      const controller = route(
-        [inTenant, entering(idStorage, () => ++ids)],
-        () => idStorage.getStore() && tenants.getStore(),
-        {
-          ignoreLocals: [`${name || 'AsyncLocalStorage'}.value`],
-        },
-      );
+      ['', 'AsyncLocalStorage.value', 'ann ann bob ann bob'],
+      ['', 'AsyncLocalStorage', 'ann ann bob ann bob'],
+      ['id', 'id.value', 'ann ann! bob ann! bob!'],
+    ])(
+      'never ignores another storage if that of the ID has the name %j, and %s is listed',
+      async (name, listed, expected) => {
+        const idStorage = new AsyncLocalStorage<number>({ name });
+        const controller = route(
+          [inTenant, entering(idStorage, () => ++ids)],
+          () => idStorage.getStore() && tenants.getStore(),
+          {
+            ignoreLocals: [listed],
+          },
+        );
 
-      expect(await (await start({ controllers: [controller] })).visit()).toBe(expected);
-    });
+        expect(await (await start({ controllers: [controller] })).visit()).toBe(expected);
+      },
+    );
   });
 
   it('leaves getStore as it was once the loads have ended, also by failing', async () => {

@@ -44,7 +44,9 @@ export class RouteStores {
     const all = [...this.names].map(([storage, name]) => dataOfStore(name, storeOf(storage)));
     if (ignored.length === 0) return all;
     // Storages without a name cannot be told apart, and ignoring a request's ID must not also ignore its tenant.
-    const unique = ignored.filter((name) => all.filter((data) => data.has(name)).length < 2);
+    const unique = ignored.filter(
+      (name) => all.filter((data) => data.keys().some((each) => isCovered(each, [name]))).length < 2,
+    );
     return all.map((data) => new Map([...data].filter(([name]) => !isCovered(name, unique))));
   }
 

@@ -186,7 +186,9 @@ function adviceOnInputs(route: string, names: readonly string[]): string {
     (inStores.length < names.length
       ? ". Give the method only the data that it needs, as with @Headers('accept-language'), or return only that from the option inputs of @Cached"
       : '') +
-    (inStores.length > 0 ? `. If no response depends on them, set ignoreLocals: [${quoted(inStores)}] in @Cached` : '')
+    (inStores.length > 0
+      ? `. If no response depends on them, set ignoreLocals: [${quoted(inStores)}] in @Cached. Never list a tenant or a user, because others would receive its responses`
+      : '')
   );
 }
 

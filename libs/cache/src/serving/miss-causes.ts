@@ -44,6 +44,8 @@ class Sample {
   hits = 0;
   hitsAtStart: number | undefined;
   readonly byName = new Map<string, number>();
+  /** The hashes that each name of `byName` has had. */
+  readonly values = new Map<string, Set<number | undefined>>();
 }
 
 /**
@@ -79,8 +81,10 @@ export class MissCauses {
     const sample = this.sampleOf(route);
     if (fewest.length > 0) sample.forValues += 1;
     // Ignoring a header would not have saved a miss whose inputs differ too.
-    for (const name of fewest.some(isInput) ? fewest.filter(isInput) : fewest)
+    for (const name of fewest.some(isInput) ? fewest.filter(isInput) : fewest) {
       sample.byName.set(name, (sample.byName.get(name) ?? 0) + 1);
+      sample.values.getOrInsert(name, new Set()).add(hashes.get(name));
+    }
     sample.hits = hitCount - (sample.hitsAtStart ??= hitCount);
     return this.count(route);
   }
@@ -102,13 +106,14 @@ export class MissCauses {
   }
 }
 
-function causeIn({ misses, hits, forCookie, forValues, byName }: Sample): MissCause {
+function causeIn({ misses, hits, forCookie, forValues, byName, values }: Sample): MissCause {
   if (forValues <= misses / 2) return { isCookie: forCookie > misses / 2, headers: [], inputs: [] };
   const most = Math.max(...byName.values());
   const names = [...byName].filter(([, count]) => count === most || count > misses / 2).map(([name]) => name);
   const headers = names.sort().filter((name) => !isInput(name));
-  // Inputs are meant to separate entries, so they are a problem only if they almost never repeat.
-  const inputs = hits < misses / 10 ? names.filter(isInput).map((name) => name.slice(inputMark.length)) : [];
+  // Inputs are meant to separate entries, so they are a problem only if they almost never repeat. A tenant does.
+  const isUnique = (name: string): boolean => isInput(name) && (values.get(name)?.size ?? 0) >= 0.9 * forValues;
+  const inputs = hits < misses / 10 ? names.filter(isUnique).map((name) => name.slice(inputMark.length)) : [];
   return { isCookie: false, headers: headers.slice(0, headersMax), inputs };
 }
 

@@ -16,13 +16,17 @@ export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
  * Resolves to true if the entry was not appended because one of the `taken` rows is gone. Every earlier copy of the
  * entry that is in the log has been applied by then.
  */
-export async function appendJobsEntry(replica: GroupReplica, entry: JobsEntry, taken?: TakenRows): Promise<boolean> {
+export async function appendJobsEntry(
+  replica: GroupReplica,
+  entry: JobsEntry,
+  { taken, isAwaited }: { readonly taken: TakenRows | undefined; readonly isAwaited: boolean },
+): Promise<boolean> {
   if (replica.storeCondition !== 'writable') return false;
   const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
   const { running, flights } = replica;
   const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });
   let isGone = false;
-  const options = { taken, onGone: () => (isGone = true), isQuiet: (entry.requests ?? entry.coverage) === undefined };
+  const options = { taken, onGone: () => (isGone = true), isQuiet: !isAwaited };
   const proposal: GroupProposal = { id, data: encodeJobsEntry(entry), kind: 'noop', options };
   running.submit({ kind: 'propose', proposals: [proposal] });
   await outcome.catch(() => (isGone ? replica.applied(running.status().commitIndex, deadline) : undefined));

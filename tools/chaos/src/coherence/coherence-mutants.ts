@@ -10,7 +10,7 @@ export const coherenceMutants = mutantsIn(
       description: 'A DELETE is acknowledged and not applied.',
       rule: 'A cache removes the entry before it acknowledges a DELETE.',
       edits: [
-        ['cache/dist/invalidation/invalidation.controller.js', 'this.cache.invalidate(key, version);', "'unchanged';"],
+        ['cache/dist/invalidation/invalidation.controller.js', 'this.cache.invalidate(key, version)', "'unchanged'"],
       ],
     },
     {

@@ -174,6 +174,17 @@ jest.setTimeout(120_000);
     expect(await jobs.unschedule('mail', 'bob')).toBe(true);
   });
 
+  it('accepts a schedule at the limit after a committed unschedule of another, although no instance has polled', async () => {
+    stopPolling();
+    const url = await newDatabase();
+    const [{ jobs }, transaction] = [await start(url, { jobs: { schedulesMax: 1 } }), await clientOf(url)];
+    await jobs.schedule('mail', { id: 'ada', at: nextWeek });
+
+    await jobs.unschedule('mail', 'ada', { transaction });
+
+    await expect(jobs.schedule('mail', { id: 'bob', at: nextWeek })).resolves.toBeUndefined();
+  });
+
   it('refuses a new schedule at the limit before it writes, but not a change or a replacement', async () => {
     const url = await newDatabase();
     const { jobs } = await start(url, { jobs: { schedulesMax: 1 } });
@@ -203,6 +214,7 @@ jest.setTimeout(120_000);
       return history.some(({ outcome }) => outcome === 'done') && history;
     });
     expect(rows.map(({ outcome, reason }) => reason ?? outcome).sort()).toEqual(['data came too late', 'done']);
+    expect(await jobs.list({ only: 'failing' })).toEqual([]);
   });
 
   it('rejects an invalid call before it writes', async () => {

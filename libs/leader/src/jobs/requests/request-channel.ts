@@ -7,6 +7,13 @@ import type { Delivery } from './request-batch.js';
 import type { RequestSource } from './request-feed.js';
 import type { RequestInbox } from './request-inbox.js';
 
+export interface DeliveryHints {
+  /** Whether the callers need not wait for the leader's result. See `CertainSchedules`. */
+  readonly areCertain: boolean;
+  /** Whether the limit on schedules is near, so that a result depends on the earlier requests for all schedules. */
+  readonly isNearLimit: boolean;
+}
+
 /** Carries job requests to the leader: `RequestLog` on PostgreSQL and etcd, and `DirectRequests` with embedded Raft. */
 export interface RequestChannel {
   /** The stored requests, if the leader must read them from this channel. */
@@ -15,8 +22,7 @@ export interface RequestChannel {
   readonly inbox?: RequestInbox | undefined;
   /** Why this process may send no request, however long it waits. */
   readonly refusal?: Error | undefined;
-  /** @param areCertain - Whether the callers need not wait for the leader's result. See `CertainSchedules`. */
-  deliver(requests: readonly JobRequest[], deadline: number, areCertain: boolean): Promise<readonly Delivery[]>;
+  deliver(requests: readonly JobRequest[], deadline: number, hints: DeliveryHints): Promise<readonly Delivery[]>;
   /** Waits until a leader has applied the requests that were stored before the call, but not beyond the deadline. */
   settle?(deadline: number): Promise<void>;
   /** Returns the records of these requests' jobs as they will be after every request that was delivered earlier. */

@@ -99,7 +99,7 @@ export class RequestInbox {
   }
 
   /** Writes a request in the application's transaction. */
-  async insert(request: JobRequest, call: TransactionCall): Promise<void> {
+  async insert(request: JobRequest, call: TransactionCall, given: { readonly isUrgent: boolean }): Promise<void> {
     const { clock } = this.ports;
     const now = clock.epochMs();
     const record = encodeInboxRecord(request, now);
@@ -107,7 +107,7 @@ export class RequestInbox {
       (condition) => (this.inbox as Inbox).insertionOf(record, condition),
       (problem) => this.setupError(problem),
     );
-    const isUrgent = isDueSoon(request, now) || !this.ports.isTaken();
+    const isUrgent = given.isUrgent || isDueSoon(request, now) || !this.ports.isTaken();
     if (isUrgent) this.urgentAt = clock.now();
     this.pollIn(isUrgent ? pollMsMin : wakeAfterMs);
   }

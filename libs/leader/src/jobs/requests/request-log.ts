@@ -16,7 +16,7 @@ import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { type Delivery, type StoredBatch, batchRequestsMax, requestIn } from './request-batch.js';
-import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
+import type { DeliveryHints, RequestChannel, RequestChannelPorts } from './request-channel.js';
 import type { InboxQueue } from './inbox-queue.js';
 import type { RequestSource } from './request-feed.js';
 import { RequestForecast } from './request-forecast.js';
@@ -107,11 +107,15 @@ export class RequestLog implements RequestChannel, RequestSource {
    * Nothing was stored in either case.
    * @throws IndeterminateError if it is unknown whether they were stored.
    */
-  async deliver(given: readonly JobRequest[], deadline: number, areCertain: boolean): Promise<readonly Delivery[]> {
+  async deliver(
+    given: readonly JobRequest[],
+    deadline: number,
+    { areCertain, isNearLimit }: DeliveryHints,
+  ): Promise<readonly Delivery[]> {
     const { clock, group, inbox } = this;
     this.requireOwnSecret();
     const now = clock.epochMs();
-    if (areCertain && (await inbox?.deposit(given, deadline))) {
+    if (areCertain && !isNearLimit && (await inbox?.deposit(given, deadline))) {
       const receipt = Promise.resolve({ index: this.replica.state.appliedIndex, dueAt: now, replayed: false });
       return given.map(() => ({ receipt }));
     }
@@ -127,7 +131,7 @@ export class RequestLog implements RequestChannel, RequestSource {
         const batch = await this.log.useConcurrently(async (log) => {
           const clearing = clock.now();
           const [hadRows, tail] = await Promise.all([
-            inbox?.clearWay(log, requests),
+            inbox?.clearWay(log, isNearLimit ? undefined : requests),
             this.endAfterApplied(log, deadline),
           ]);
           // The time that a backlog of the inbox has taken does not count.

@@ -72,6 +72,11 @@ export class RequestOutbox {
     this.certain = new CertainSchedules(ledger);
   }
 
+  /** Whether callers need an exact and current count of the schedules. */
+  get isNearLimit(): boolean {
+    return usedShareOf(this.ledger, this.ports.limit, unconfirmedMax) >= 1;
+  }
+
   /**
    * Requests a job change, such as a pause. Resolves once it is applied here, or stored for a leader to apply. A request
    * without a `caller` counts as this process's own.
@@ -116,7 +121,7 @@ export class RequestOutbox {
     const needsRoom = request.kind === 'schedule' && !ledger.activeSchedules.has(recordName(request));
     if (needsRoom && usedShareOf(ledger, this.ports.limit) >= 1)
       throw new JobRefusedError(request.job, 'tooManySchedules');
-    return inbox.insert({ ...request, caller }, call);
+    return inbox.insert({ ...request, caller }, call, { isUrgent: this.isNearLimit });
   }
 
   private catchUp(): Promise<void> {
@@ -197,11 +202,11 @@ export class RequestOutbox {
       return calls;
     }
     if (calls.length === 0) return calls;
-    const hasRoom = usedShareOf(this.ledger, this.ports.limit, unconfirmedMax) < 1;
+    const hints = { areCertain: calls.every(({ isCertain }) => isCertain), isNearLimit: this.isNearLimit };
     const delivered =
       replica.status === undefined
         ? Promise.reject(replica.notLeader())
-        : destination.deliver([...requestsOf(calls)], deadline, hasRoom && calls.every(({ isCertain }) => isCertain));
+        : destination.deliver([...requestsOf(calls)], deadline, hints);
     const deliveries = await delivered.catch((error: unknown) => calls.map((): Delivery => ({ error })));
     return calls.filter((call, offset) => {
       const delivery = deliveries[offset] as Delivery;
