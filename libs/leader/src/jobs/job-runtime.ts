@@ -4,7 +4,8 @@ import { AttemptReporter } from './ownership/attempt-reporter.js';
 import { OtherOwners, type OwnerState } from './ownership/other-owners.js';
 import { OwnAttempts } from './ownership/own-attempts.js';
 import { RequestFeed, type RequestFeedPorts, type RequestSource } from './requests/request-feed.js';
-import { JobScheduler, type SchedulerPorts } from './scheduling/job-scheduler.js';
+import { JobScheduler } from './scheduling/job-scheduler.js';
+import type { SchedulerPorts } from './scheduling/scheduler-ports.js';
 
 export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
   /** The log of job requests on PostgreSQL or etcd. Undefined if requests reach the leader directly. */

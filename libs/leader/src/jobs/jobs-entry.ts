@@ -25,8 +25,9 @@ export async function appendJobsEntry(
   const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
   const { running, flights } = replica;
   const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });
+  const isQuiet = !isAwaited && (entry.requests ?? entry.coverage) === undefined;
   let isGone = false;
-  const options = { taken, onGone: () => (isGone = true), isQuiet: !isAwaited };
+  const options = { taken, onGone: () => (isGone = true), isQuiet };
   const proposal: GroupProposal = { id, data: encodeJobsEntry(entry), kind: 'noop', options };
   running.submit({ kind: 'propose', proposals: [proposal] });
   await outcome.catch(() => (isGone ? replica.applied(running.status().commitIndex, deadline) : undefined));

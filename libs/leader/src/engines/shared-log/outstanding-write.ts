@@ -1,7 +1,8 @@
 import type { LogRecord } from './log-record.js';
 import { encodeRecord } from './log-record.js';
 import type { LogCall } from './member-effects.js';
-import type { AppendOptions, SlotId } from '../../log-store/shared-log.js';
+import type { GroupProposal } from '../../group/runtime/group-driver.js';
+import type { SlotId } from '../../log-store/shared-log.js';
 
 const firstPauseMs = 10;
 const longestPauseMs = 200;
@@ -21,17 +22,17 @@ export class OutstandingWrite {
     readonly slot: number,
     readonly id: SlotId,
     readonly record: LogRecord,
-    /** The ids of the proposals in the record, in the order of its entries. */
-    readonly proposals: readonly number[],
+    /** The proposals in the record, in the order of its entries. */
+    readonly proposals: readonly GroupProposal[],
     /** The ids of the linearizable reads for which this write confirms leadership. */
     readonly reads: readonly number[],
-    private readonly options?: AppendOptions,
   ) {
     this.bytes = encodeRecord(record);
   }
 
   get call(): LogCall {
-    const { slot, id, options } = this;
+    const { slot, id, proposals } = this;
+    const options = proposals.length === 1 ? proposals[0]?.options : undefined;
     return { kind: 'append', slot, after: this.record.after, id, record: this.bytes, ...(options && { options }) };
   }
 

@@ -388,12 +388,8 @@ export class SharedLogMember {
   }
 
   private send(record: LogRecord, now: number, batch: readonly GroupProposal[] = []): void {
-    const reads = this.reads;
+    this.write = new OutstandingWrite(this.log.tail.slot + 1, this.options.newSlotId(), record, batch, this.reads);
     this.reads = [];
-    const proposals = batch.map(({ id }) => id);
-    const options = batch.length === 1 ? batch[0]?.options : undefined;
-    const id = this.options.newSlotId();
-    this.write = new OutstandingWrite(this.log.tail.slot + 1, id, record, proposals, reads, options);
     this.lease.sent(record.by, now);
     this.effects.calls.push(this.write.call);
   }
@@ -404,15 +400,11 @@ export class SharedLogMember {
     if (write === undefined || write.id !== id) return;
     if (outcome === 'unknown') return write.unanswered(now);
     this.write = undefined;
-    if (outcome === 'refused') this.rejected(write, now);
-    else if (outcome === 'gone') this.unwritten(write);
-    else this.written(write, now);
-  }
-
-  /** The slot is still free, so this member still leads. The write has not renewed its lease. */
-  private unwritten({ proposals, reads }: OutstandingWrite): void {
-    for (const id of proposals) this.effects.rejected.push(this.rejection(id));
-    this.reads.unshift(...reads);
+    if (outcome === 'appended') return this.written(write, now);
+    for (const proposal of write.proposals) this.effects.rejected.push(this.rejection(proposal.id));
+    if (outcome === 'refused') return this.rejected(write, now);
+    // The slot is still free, so this member still leads. The write has not renewed its lease.
+    this.reads.unshift(...write.reads);
     this.lease.renewImmediately();
   }
 
@@ -444,8 +436,7 @@ export class SharedLogMember {
     this.end('it gave up leadership', now);
   }
 
-  private rejected({ proposals, reads, record }: OutstandingWrite, now: number): void {
-    for (const id of proposals) this.effects.rejected.push(this.rejection(id));
+  private rejected({ reads, record }: OutstandingWrite, now: number): void {
     this.rejectReads(reads);
     if (record.kind !== 'claim') return this.end('another member has claimed the log', now);
     this.sawNothingOfClaim(now);

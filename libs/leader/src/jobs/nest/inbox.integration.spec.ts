@@ -26,8 +26,11 @@ const valueOf = async (client: Client, text: string) =>
 const requestSlots = (client: Client) =>
   valueOf(client, `SELECT max(slot) FROM quorumkit.quorumkit_log WHERE name = 'main.requests'`);
 
+// eslint-disable-next-line @typescript-eslint/no-explicit-any
+type AnyMethod = (...values: any[]) => any;
+
 function spyOn(...target: Parameters<typeof jest.spyOn>) {
-  const spy = jest.spyOn(...target) as unknown as jest.Mock<(...values: any[]) => any>;
+  const spy = jest.spyOn(...target) as unknown as jest.Mock<AnyMethod>;
   afterTest(() => spy.mockRestore());
   return spy;
 }

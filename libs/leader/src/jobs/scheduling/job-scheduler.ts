@@ -1,35 +1,27 @@
-import type { TakenRows } from '../../log-store/inbox.js';
-import { type Clock, type Timer, checkIntervalOn } from '../../primitives/clock.js';
-import {
-  type DecidingLeader,
-  type DeclaredJob,
-  type JobDecision,
-  decideJob,
-  firstHandlerState,
-} from '../core/decide-job.js';
+import { type Timer, checkIntervalOn } from '../../primitives/clock.js';
+import { type DecidingLeader, type DeclaredJob, decideJob, firstHandlerState } from '../core/decide-job.js';
 import { detailBytesOf } from '../core/failure-details.js';
-import type { JobLedger } from '../core/job-ledger.js';
-import {
-  type AppliedRequests,
-  type AttemptOwner,
-  type JobCoverage,
-  type JobState,
-  type JobsEntry,
-  type StoredRow,
-  bytesOf,
-  runningRowOf,
-} from '../core/job-record.js';
-import type { JobResponse, JobRequest, TimedRequest } from '../core/job-request.js';
+import { type JobCoverage, type JobState, type StoredRow, bytesOf, runningRowOf } from '../core/job-record.js';
+import type { JobRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
-import { type ScheduleLimit, usedShareOf } from '../core/schedule-limit.js';
+import { usedShareOf } from '../core/schedule-limit.js';
 import type { OtherOwners } from '../ownership/other-owners.js';
-import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
+import type { OwnAttempts } from '../ownership/own-attempts.js';
 import type { InboxQueue, Take } from '../requests/inbox-queue.js';
 import { type CallState, JobAgenda } from './job-agenda.js';
+import type { SchedulerPorts } from './scheduler-ports.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
 import { InitialPause, withLimitedCatchUp } from './initial-pause.js';
 import { MethodCalls } from './method-calls.js';
 import { type ReadMark, RequestBarrier } from './request-barrier.js';
+import {
+  type Decided,
+  type PendingEntry,
+  type PendingRequest,
+  type Round,
+  type StoredRequests,
+  responsesTo,
+} from './round.js';
 
 /** These three limits bound the size of one log entry, and how long building it blocks the event loop. */
 const changesMax = 100;
@@ -43,74 +35,6 @@ const requestsMax = 256;
  */
 const reviewEveryMs = 1000;
 const tryAgainMs = 50;
-
-/** The dependencies of a scheduler. They are the same for all terms of a process. */
-export interface SchedulerPorts {
-  readonly instance: string;
-  readonly owner: AttemptOwner;
-  readonly clock: Clock;
-  /** The job records. All entries from before the scheduler's term have been applied to them. */
-  readonly ledger: JobLedger;
-  /** The jobs that this process declares and whose runs are recorded in the log. More may be added later. */
-  readonly jobs: ReadonlyMap<string, RunnableJob>;
-  /** The names of this process's jobs whose runs are not recorded in the replicated log. */
-  readonly unrecorded: ReadonlySet<string>;
-  readonly limit: ScheduleLimit;
-  readonly initialPause?: InitialPause | undefined;
-  /**
-   * Appends an entry, and calls `settled` when it was applied, rejected or timed out. `ledger.hasApplied` tells whether
-   * it was applied. If not, `isGone` means that it never will be, because one of the `taken` rows is gone.
-   */
-  append(entry: JobsEntry, settled: (isGone?: boolean) => void, taken?: TakenRows): void;
-  holdsLease(): boolean;
-  /** Called when a run's final outcome, written by this leader, has been applied. */
-  recorded(name: string, row: StoredRow): void;
-  warn(text: string): void;
-}
-
-/** Job requests from the `RequestLog` or from its inbox whose effects go into a single log entry. */
-interface StoredRequests {
-  readonly requests: readonly TimedRequest[];
-  /** Set if these are the last of the requests that were stored before that mark. */
-  readonly completes?: ReadMark | undefined;
-  /** Set for requests from the inbox. */
-  readonly take?: Take;
-  /** Returns what to record in the log entry: these job requests' position in the request log, and the responses. */
-  receipt?(responses: readonly JobResponse[]): AppliedRequests;
-  applied(responses: readonly JobResponse[]): void;
-  /** Called instead of `applied` if another process has moved one of the rows into the log. */
-  gone?(): void;
-}
-
-/** The entry that is being appended. */
-interface PendingEntry {
-  readonly entry: JobsEntry;
-  readonly decided: readonly Decided[];
-  readonly stored: StoredRequests | undefined;
-  readonly responses: readonly JobResponse[];
-}
-
-interface PendingRequest {
-  readonly request: TimedRequest;
-  readonly respond: (response: JobResponse) => void;
-}
-
-type Decided = JobDecision & { readonly name: string; readonly pendingRequests: readonly PendingRequest[] };
-
-/** The job changes that are being collected for one log entry. */
-interface Round {
-  readonly leader: DecidingLeader;
-  /**
-   * The job handlers that had a queued request when the scheduler began to build this log entry. No run of these
-   * handlers starts in this entry, because the request may be to pause the handler.
-   */
-  readonly held: ReadonlySet<string>;
-  readonly take: Take | undefined;
-  readonly decided: Decided[];
-  /** The new states of the records that have changed. */
-  readonly states: Map<string, JobState | null>;
-  bytes: number;
-}
 
 /**
  * Schedules jobs for one term of one leader. It decides with `decideJob`, appends the decisions, waits until the entry
@@ -541,14 +465,6 @@ export class JobScheduler {
     const { clock } = this.ports;
     this.timer = clock.setTimer(clock.now() + delayMs, run);
   }
-}
-
-function responsesTo(pendingRequests: readonly PendingRequest[], decided: readonly Decided[]): readonly JobResponse[] {
-  if (pendingRequests.length === 0) return [];
-  const responses = new Map(
-    decided.flatMap((each) => each.pendingRequests.map((one, offset) => [one, each.responses[offset]])),
-  );
-  return pendingRequests.map((one) => responses.get(one) as JobResponse);
 }
 
 function notServing(job: DeclaredJob | undefined): DeclaredJob | undefined {
