@@ -61,7 +61,7 @@ for (const [place, isInstalled, startServer] of engines) {
       // Create a schedule through an upgraded member, and delete it through an old one. On PostgreSQL or etcd, both
       // releases append to the same log of job requests.
       await sendUnder(first, second, '/schedule/withdrawn');
-      expect(await schedulesUnder(first)).toContain('withdrawn');
+      await until('the leader has applied it', async () => (await schedulesUnder(first)).includes('withdrawn'));
       await sendUnder(first, old, '/unschedule/withdrawn');
       const kept = ['to-new-leader', 'to-old-leader', 'user-7'];
       expect(await schedulesUnder(first)).toEqual(kept);

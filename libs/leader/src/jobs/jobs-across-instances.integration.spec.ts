@@ -153,6 +153,7 @@ onEachEngine((startGroup, engine) => {
     const [worker, api] = await startGroup([{ providers: [Mail] }, { providers: [], lead: false }]);
     await until('the handler', async () => (await api.jobs.list()).length > 0);
     await api.jobs.schedule('mail', { id: 'applied', at: nextWeek });
+    await until('the leader has applied it', async () => (await api.jobs.list()).length > 1);
     await worker.stop();
 
     await Promise.all(['ada', 'bob', 'eve'].map((id) => api.jobs.schedule('mail', { id, at: nextWeek })));

@@ -17,6 +17,7 @@ onEachEngine((startGroup) => {
     for (let pass = 0; pass < 50; pass++) {
       const data = String(pass).padEnd(4000, '.');
       await Promise.all(Array.from({ length: 10 }, (_, n) => jobs.schedule('mail', { id: `user-${n}`, at, data })));
+      await until('the records', async () => (await jobs.list()).filter((job) => job.data === data).length === 10);
     }
 
     await until('a snapshot', async () => /^leader_snapshot_seconds_count\S* [1-9]/m.test(await metrics.metrics()));
