@@ -87,13 +87,13 @@ class JobsController {
     return this.jobs.schedule('reminder', { id: 'once', at: new Date(Number(at)) });
   }
 
-  /** Returns the statement of a transaction without running it, so that the test decides when it commits. */
+  /** Returns the statements of a transaction without running them, so that the test decides when it commits. */
   @Post('statement/:id')
   async statement(@Param('id') id: string): Promise<object> {
-    let statement = {};
-    const transaction = { query: async (text: string, values: string[]) => (statement = { text, values }) };
+    const statements: object[] = [];
+    const transaction = { query: async (text: string, values: string[]) => statements.push({ text, values }) };
     await this.jobs.schedule('digest', { id, cron: never, transaction });
-    return statement;
+    return statements;
   }
 
   @Post('unschedule/:id')

@@ -111,14 +111,17 @@ for (const [place, isInstalled, startServer] of engines) {
     ];
     const client = new pg.Client(server.url);
     await client.connect();
+    const commit = async (statements: pg.QueryConfig[]) => {
+      for (const statement of ['BEGIN', ...statements, 'COMMIT']) await client.query(statement);
+    };
     try {
-      await client.query(fromNew);
+      await commit(fromNew);
       await sendUnder(old, old, '/jobs/all/list', /"id":"from-new"/);
       await runsTheJob(upgraded);
-      await client.query(fromOld);
+      await commit(fromOld);
       await sendUnder(upgraded, upgraded, '/jobs/all/list', /"id":"from-old"/);
       await replace(upgraded, 'goBack');
-      await client.query(late);
+      await commit(late);
       await sendUnder(old, old, '/jobs/all/list', /"id":"late"/);
 
       expect(await schedulesUnder(old)).toEqual(['from-new', 'from-old', 'late']);
