@@ -98,7 +98,8 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: { group: main }
-            exp_annotations: { summary: The schedules of group main use 80% of the limit at which new ones are refused. }
+            exp_annotations:
+              { summary: The schedules of group main use 80% of the limit at which new ones are refused. }
 
   - name: failing schedules fire one alert with their count, which ends with the last of them
     interval: 1m

@@ -31,7 +31,12 @@ describe('a proposal that waits behind a slow append', () => {
       };
       return { ...log, append };
     };
-    const settings = { name: 'main', engine: { ...memory, open }, auth: 'none', limits: { deadlineMs: 60_000 } } as const;
+    const settings = {
+      name: 'main',
+      engine: { ...memory, open },
+      auth: 'none',
+      limits: { deadlineMs: 60_000 },
+    } as const;
     const { group } = await startApplication(settings, { providers: [Commands] });
     await until('a leader', () => group.election.state().serving);
     const slow = group.log.propose('slow');
