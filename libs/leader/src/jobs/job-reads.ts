@@ -1,17 +1,15 @@
 import { atLeader } from '../group/observing/leader-calls.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
-import { sleep } from '../primitives/clock.js';
+import { sleep, within } from '../primitives/clock.js';
 import type { RequestChannel } from './requests/request-channel.js';
 
 const restartMs = 10;
-/** How long a read waits for a leader to apply the calls that have resolved without its result. */
-const settleMs = 500;
 
 interface JobsReader {
   readonly replica: GroupReplica;
   readonly requests: RequestChannel;
   readonly readEnd?: (() => Promise<number>) | undefined;
-  hasUnrecorded(): boolean;
+  readonly hasUnrecorded: () => boolean;
 }
 
 /** Brings this process's job records up to date before a read, and knows how old they are if that fails. */
@@ -69,28 +67,21 @@ function catchUpReplica(reader: JobsReader, timeoutMs: number): Promise<void> {
   const deadline = clock.now() + timeoutMs;
   // Just after startup, a leader must first add this process's jobs to the replicated job state (`hasUnrecorded`).
   const needsLeader = readEnd === undefined || replica.status?.role === 'leader' || reader.hasUnrecorded();
-  const settled = Promise.allSettled([reader.requests.settle?.(clock.now() + Math.min(settleMs, timeoutMs / 2))]);
-  const index = settled.then(() => (needsLeader ? indexAtLeader(reader, deadline) : readEnd()));
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(deadline, () => {
-      const lacksLeader = needsLeader && replica.status?.leader === undefined;
-      reject(
-        lacksLeader ? replica.notLeader() : new Error(`reading its jobs is slow, and took more than ${timeoutMs} ms`),
-      );
-    });
-    void index
-      .then((end) => replica.applied(end, deadline))
-      .then(resolve, reject)
-      .finally(() => timer.cancel());
+  const index = needsLeader ? indexAtLeader(reader, deadline) : readEnd();
+  const applied = index.then((end) => replica.applied(end, deadline));
+  return within(clock, deadline, applied, () => {
+    const lacksLeader = needsLeader && replica.status?.leader === undefined;
+    const slowness = `reading its jobs is slow, and took more than ${timeoutMs} ms`;
+    return Promise.reject(lacksLeader ? replica.notLeader() : new Error(slowness));
   });
 }
 
-function indexAtLeader(reader: JobsReader, deadline: number): Promise<number> {
-  const { replica, requests } = reader;
+/** Queries a log index that covers every job change that a leader recorded before the call. */
+export function indexAtLeader({ replica, requests, hasUnrecorded }: JobsReader, deadline: number): Promise<number> {
   return atLeader(replica, deadline, {
     send: async (leader, timeoutMs) => {
       if (replica.status?.role !== 'leader') return requests.readIndex(leader, timeoutMs);
-      if (reader.hasUnrecorded()) throw replica.notLeader();
+      if (hasUnrecorded()) throw replica.notLeader();
       return (await replica.confirmLeadership(deadline)).index;
     },
     isRepeatable: true,

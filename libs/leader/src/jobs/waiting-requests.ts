@@ -1,4 +1,4 @@
-import type { Clock } from '../primitives/clock.js';
+import { type Clock, within } from '../primitives/clock.js';
 import type { RequestChannel } from './requests/request-channel.js';
 
 /** A scrape or the jobs page waits only this long, because the rest of the response is needed most in an outage. */
@@ -19,9 +19,7 @@ export class WaitingRequests {
     const { channel, clock } = this;
     if (channel.waitingCount === undefined) return 0;
     const query = (this.query ??= channel.waitingCount().finally(() => (this.query = undefined)));
-    return new Promise((resolve) => {
-      const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve(undefined));
-      void query.then(resolve, () => resolve(undefined)).finally(() => timer.cancel());
-    });
+    const counted = query.catch(() => undefined);
+    return within(clock, clock.now() + timeoutMs, counted, () => undefined);
   }
 }

@@ -63,8 +63,8 @@ export interface Inbox {
   readonly isUsable: boolean;
   /** False if the connection is closed. The server may then have been replaced, which only `prepare` finds out. */
   readonly isConnected: boolean;
-  /** Whether `prepare` may have to wait for the application's own transactions, which hold a pooler's connections. */
-  readonly sharesPool: boolean;
+  /** Behind a pooler, the leader receives no announcements, and `prepare` may wait for the application's transactions. */
+  readonly isPooled: boolean;
   /**
    * Creates or upgrades the table if needed. It usually needs no round trip. Resolves to advice for the operator, if any.
    *
@@ -82,7 +82,7 @@ export interface Inbox {
    * a higher number. A rejection other than `WriteRefusedError` means that the outcome is unknown.
    */
   insert(batch: number, records: readonly Uint8Array[]): Promise<void>;
-  /** Wakes the reader of the log, if it is another process. */
+  /** Wakes the reader of the log, if it is another process. Behind a pooler, this process polls more often for a while. */
   announce(): void;
   /** Counts the committed rows. Call it regularly, because it also lets later reads skip the rows that were deleted. */
   count(): Promise<number>;

@@ -114,3 +114,21 @@ export function checkIntervalOn(clock: Clock, usualMs: number): number {
 export function sleep(clock: Clock, ms: number, deadline = Infinity): Promise<void> {
   return new Promise((resolve) => clock.setTimer(Math.min(clock.now() + ms, deadline), resolve));
 }
+
+/** Settles like `work`, unless the deadline passes first. It then settles like `late`, and `work` continues. */
+export function within<Result>(
+  clock: Clock,
+  deadline: number,
+  work: Promise<Result>,
+  late: () => NoInfer<Result> | Promise<never>,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const timer = clock.setTimer(deadline, () => resolve(late()));
+    void work.then(resolve, reject).finally(() => timer.cancel());
+  });
+}
+
+/** Waits until `work` has settled in either way, or until the deadline. */
+export async function settledBy(clock: Clock, deadline: number, work: Promise<unknown>): Promise<void> {
+  await within<unknown>(clock, deadline, Promise.allSettled([work]), () => undefined);
+}

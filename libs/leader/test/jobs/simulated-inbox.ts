@@ -104,7 +104,7 @@ export class SimulatedInbox {
       const inbox: Inbox = {
         isUsable: true,
         isConnected: true,
-        sharesPool: false,
+        isPooled: false,
         prepare: async () => undefined,
         insertionOf: (record) => ({ text: '', values: [Buffer.from(record).toString()], problemOf: () => undefined }),
         insert: (...values) =>

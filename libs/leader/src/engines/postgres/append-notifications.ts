@@ -161,7 +161,8 @@ export class AppendNotifications {
       const [seen, end = ''] = [this.logs.get(log), rows[0]?.[at]];
       if (seen === undefined || seen === end) continue;
       this.logs.set(log, end);
-      if (isSideLog(log)) this.activeAt = performance.now();
+      // New rows of the inbox do not count, because frequent polls would make the leader take them a few at a time.
+      if (isSideLog(log) && Number.parseInt(seen) !== Number.parseInt(end)) this.activeAt = performance.now();
       wake(log);
     }
   }

@@ -87,7 +87,7 @@ export class PostgresInbox implements Inbox {
     return this.shared.reader.isOpen;
   }
 
-  get sharesPool(): boolean {
+  get isPooled(): boolean {
     return this.shared.primary.isPooled;
   }
 

@@ -2,12 +2,13 @@
 const abbreviations = new Set(
   'ACT AET AGT ART AST BET BST CAT CNT CST CTT EAT ECT IET IST JST MIT NET NST PLT PNT PRT PST SST VST'.split(' '),
 );
-/** Where an abbreviation is in common use, if that is not the zone that `Intl` selects. */
+/** Where an abbreviation is in common use, if `Intl` selects another zone or an outdated name. */
 const usualZones: Readonly<Record<string, string>> = {
   ART: 'America/Argentina/Buenos_Aires',
   AST: 'America/Halifax',
   BST: 'Europe/London',
   ECT: 'America/Guayaquil',
+  IST: 'Asia/Kolkata',
   NST: 'America/St_Johns',
   SST: 'Pacific/Pago_Pago',
 };

@@ -181,7 +181,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
 
 /** Returns a `@LeaderJob` handler's initial record. Its schedules need one even if the leader lacks the method. */
 export function firstHandlerState(leader: DecidingLeader): JobState {
-  return { ...blankState(leader), isHandler: true, absentSince: leader.now };
+  return { ...blankState(leader.entry.term, leader.now), isHandler: true, absentSince: leader.now };
 }
 
 /** Returns the next time at which `decideJob` has work to do for this job without any other event, or Infinity. */
@@ -202,7 +202,7 @@ function recordExpiresAt({ retiredAt, absentSince, isHandler }: JobState): numbe
  * the state of a removed schedule (`isUnscheduled`).
  */
 function firstState(leader: DecidingLeader, { name, declared, requests }: JobInputs): JobState {
-  const blank = blankState(leader, declared?.policy);
+  const blank = blankState(leader.entry.term, leader.now, declared?.policy);
   if (targetOf(name).id === undefined) {
     if (declared !== undefined) return blank;
     if (requests.some(({ caller }) => caller?.declaresHandler)) return firstHandlerState(leader);
@@ -211,7 +211,7 @@ function firstState(leader: DecidingLeader, { name, declared, requests }: JobInp
   return { ...blank, settledAt: 0, isUnscheduled: true, retiredAt: leader.now };
 }
 
-function blankState({ entry: { term }, now }: DecidingLeader, policy?: JobPolicy): JobState {
+export function blankState(term: number, now: number, policy?: JobPolicy): JobState {
   const { retries = 0, retryDelayMs = 0, historyMax = 1 } = policy ?? {};
   const times = { schedule: neverDue, settledAt: now, nextDueAt: null };
   return { term, ...times, paused: false, open: [], retries, retryDelayMs, historyMax };

@@ -1,8 +1,8 @@
-import { lastDueTime, neverDue } from '../calendar/schedule.js';
-import { unknownCatchUpMs } from './decide-job.js';
+import { lastDueTime } from '../calendar/schedule.js';
+import { blankState, unknownCatchUpMs } from './decide-job.js';
 import { JobDraft } from './job-draft.js';
 import type { JobLedger, RecordedJob } from './job-ledger.js';
-import { type JobState, type StoredRow, runningRowOf } from './job-record.js';
+import { type StoredRow, runningRowOf } from './job-record.js';
 import { type JobResponse, type TimedRequest, decideRequest } from './job-request.js';
 import { settlePauses } from './pauses.js';
 import { type JobTarget, recordName } from './record-name.js';
@@ -10,17 +10,7 @@ import { type JobTarget, recordName } from './record-name.js';
 /** How many history rows a forecast keeps for a job. It needs only the newest, to recognize a missed one-off run. */
 const rowsMax = 16;
 /** Stands in for a job that no leader has recorded yet. */
-const blankJob: JobState = {
-  term: 0,
-  schedule: neverDue,
-  settledAt: 0,
-  nextDueAt: null,
-  paused: false,
-  open: [],
-  retries: 0,
-  retryDelayMs: 0,
-  historyMax: 1,
-};
+const blankJob = blankState(0, 0);
 
 /**
  * A caller's forecast of the job records after the stored requests that no leader has applied yet. It follows the

@@ -17,6 +17,8 @@ import { PostgresLog } from '../../engines/postgres/postgres-log.js';
 import type { JobRequest } from '../core/job-request.js';
 import { encodeInboxRecord } from '../requests/inbox-record.js';
 import { InboxQueue } from '../requests/inbox-queue.js';
+import { RequestResults } from '../requests/request-results.js';
+import { JobScheduler } from '../scheduling/job-scheduler.js';
 
 jest.setTimeout(180_000);
 
@@ -266,6 +268,21 @@ const reminders = (count: number, job = 'mail'): JobRequest[] =>
     const owner = await start(url);
     await until('the column', () => admin.query(`SELECT xid FROM ${inbox}`), 60_000);
     await until('the run', () => owner.runs.includes('bob'));
+  });
+
+  it('refuses the calls of one process at 22,000 waiting requests, if the leader applies none', async () => {
+    const { jobs } = await startWithInbox(await newDatabase());
+    spyOn(JobScheduler.prototype, 'decideTogether' as never).mockImplementation(() => undefined);
+    spyOn(RequestResults.prototype, 'untilApplied' as never).mockImplementation(async () => undefined);
+
+    const results = await Promise.allSettled(
+      Array.from({ length: 22_200 }, (_, id) => jobs.schedule('mail', { id: `${id}`, at: nextWeek })),
+    );
+
+    const refused = results.filter(({ status }) => status === 'rejected');
+    expect(refused[0]).toMatchObject({ reason: { reason: 'backlogFull' } });
+    // A batch is refused as a whole.
+    expect(Math.abs(refused.length - 200)).toBeLessThan(64);
   });
 
   it('holds more than 20,000 reminders by default', async () => {

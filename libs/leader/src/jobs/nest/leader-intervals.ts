@@ -30,22 +30,17 @@ export class LeaderIntervals {
   }
 
   private arm(method: IntervalMethod): void {
-    const timer = this.clock.setTimer(this.clock.now() + method.intervalMs, () => {
-      this.timers.delete(timer);
-      void this.run(method, timer);
-    });
+    const timer = this.clock.setTimer(this.clock.now() + method.intervalMs, () => void this.run(method, timer));
     this.timers.add(timer);
   }
 
-  private async run(method: IntervalMethod, token: Timer): Promise<void> {
-    // `token` stays in `timers` while the method runs. Losing leadership clears `timers`, so the next run is then not
-    // scheduled.
-    this.timers.add(token);
+  private async run(method: IntervalMethod, timer: Timer): Promise<void> {
     try {
       await method.run();
     } catch (error) {
       this.failed(method.name, error);
     }
-    if (this.timers.delete(token)) this.arm(method);
+    // The timer is gone if leadership was lost during the run.
+    if (this.timers.delete(timer)) this.arm(method);
   }
 }

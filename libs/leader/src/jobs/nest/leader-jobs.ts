@@ -65,11 +65,12 @@ export interface RunOptions extends JobTargetOptions {
  * [slow database](docs/leader/server.md#a-slow-database) delays the call.
  *
  * On PostgreSQL, `schedule` usually resolves as soon as it is stored. It waits for the leader's result only if the run
- * may have started, or a limit is near. A read then waits up to 0.5 s for the leader to apply such calls.
+ * may have started, or a limit is near. A read then waits for the leader to apply such calls, for up to 0.5 s, or 1.5 s
+ * behind a pooler.
  *
  * Until a leader applies a stored request, `list` and `history` do not show it. If the leader then rejects it, the
  * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait,
- * and on PostgreSQL 2,000 more for each further process, plus those of transactions.
+ * and on PostgreSQL 2,000 more for each process, plus those of transactions.
  *
  * These rules apply when a leader reads a stored request late:
  *
@@ -376,7 +377,7 @@ function started(groups: readonly HostedGroup[]): Promise<unknown> {
 
 async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
   await started(groups);
-  await Promise.allSettled(groups.map(({ jobs }) => jobs.catchUp()));
+  await Promise.allSettled(groups.map(({ jobs }) => jobs.settle()));
 }
 
 /** Whether this process's copy of the jobs would reject the request, perhaps only because it is out of date. */

@@ -12,9 +12,11 @@ import {
   stopPolling,
   withServer,
 } from '../../../test/jobs/postgres-jobs.js';
+import { InboxQueue } from '../requests/inbox-queue.js';
 import { RequestInbox } from '../requests/request-inbox.js';
 import { singleProcess } from '../../group/options/single-process.js';
 import { postgres } from '../../engines/postgres/index.js';
+import { PostgresInbox } from '../../engines/postgres/postgres-inbox.js';
 import { publicMessage } from '../../nest/http/public-text.js';
 import { InvalidJobRequestError, type LeaderError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
@@ -408,6 +410,41 @@ jest.setTimeout(120_000);
       await transaction.query('COMMIT');
 
       await until('the run', () => runs.includes('ada'), 60_000);
+    });
+
+    /** Starts a leader and a follower, and waits until the follower's calls go to the inbox. */
+    async function startFollower() {
+      const { url } = await startPooled(5);
+      await start(url);
+      const { jobs } = await start(url, { lead: false });
+      const inserts = jest.spyOn(PostgresInbox.prototype, 'insert');
+      afterTest(() => inserts.mockRestore());
+      await until('a call that uses the inbox', async () => {
+        await jobs.schedule('mail', { id: 'probe', at: nextWeek });
+        return inserts.mock.calls.length > 0;
+      });
+      return jobs;
+    }
+
+    it("lists a follower's schedule without waiting for the leader to find it in the inbox", async () => {
+      const next = jest.spyOn(InboxQueue.prototype, 'next').mockReturnValue(undefined);
+      afterTest(() => next.mockRestore());
+      const jobs = await startFollower();
+
+      await jobs.schedule('mail', { id: 'ada', at: nextWeek });
+
+      await until('the list', async () => (await jobs.list({ search: 'ada' })).length === 1);
+    });
+
+    it('lets the leader take a stream of later runs in few entries', async () => {
+      const jobs = await startFollower();
+      const [takes, began] = [jest.spyOn(InboxQueue.prototype, 'taken'), performance.now()];
+      afterTest(() => takes.mockRestore());
+
+      for (let count = 0; count < 1500; count++) await jobs.schedule('mail', { id: `${count}`, at: nextWeek });
+
+      // The polls slow down within 20 steps. A leader that kept polling quickly would take rows every 20 ms.
+      expect(takes.mock.calls.length).toBeLessThan(25 + (performance.now() - began) / 400);
     });
 
     it('rejects other data for a run whose start this instance has not seen', async () => {

@@ -1,5 +1,4 @@
 import { GroupCalls } from '../../group/observing/group-calls.js';
-import { atLeader } from '../../group/observing/leader-calls.js';
 import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
@@ -7,6 +6,7 @@ import type { MemberOptions } from '../../primitives/member.js';
 import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import { ExpectedJobs } from '../core/expected-jobs.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import { indexAtLeader } from '../job-reads.js';
 import type { Delivery } from './request-batch.js';
 import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
 
@@ -41,14 +41,7 @@ export class DirectRequests implements RequestChannel {
 
   async expectedJobs(deadline: number): Promise<ExpectedJobs> {
     const { replica, ledger } = this.ports;
-    const index = await atLeader(replica, deadline, {
-      send: async (leader, timeoutMs) =>
-        replica.status?.role === 'leader'
-          ? (await replica.confirmLeadership(deadline)).index
-          : this.readIndex(leader, timeoutMs),
-      isRepeatable: true,
-      noResponseError: () => replica.notLeader(),
-    });
+    const index = await indexAtLeader({ replica, requests: this, hasUnrecorded: () => false }, deadline);
     await replica.applied(index, deadline);
     return new ExpectedJobs(ledger);
   }

@@ -88,6 +88,8 @@ export class InboxQueue {
     if (!wasReading) this.add(page.rows);
     const needsFetch = this.unread.size > 0;
     if (needsFetch) await this.fetch(inbox);
+    // More such rows are likely to follow, and behind a pooler only a poll finds them.
+    if (inbox.isPooled && !this.urgent.isEmpty) inbox.announce();
     return isSameServer && !needsFetch ? result : readLog();
   }
 

@@ -13,10 +13,9 @@ export interface InboxRequest {
   readonly calledAt: number;
 }
 
-/** @param sender - Identifies the calling process, so that it can find its own rows. */
-export function encodeInboxRecord(request: JobRequest, calledAt: number, sender?: string): Uint8Array {
+export function encodeInboxRecord(request: JobRequest, calledAt: number): Uint8Array {
   const caller = { ...request.caller, isInTransaction: true };
-  return Buffer.from(JSON.stringify({ calledAt, sender, request: { ...request, caller } }));
+  return Buffer.from(JSON.stringify({ calledAt, request: { ...request, caller } }));
 }
 
 export function decodeInboxRow({ position, record }: InboxRow): InboxRequest {

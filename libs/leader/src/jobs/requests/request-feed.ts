@@ -147,12 +147,7 @@ export class RequestFeed {
     const last = batches.at(-1);
     if (last === undefined) return cursor.next > pass.end ? this.endPass(pass.mark) : this.read(cursor, pass.mark);
     this.unapplied = this.unapplied.slice(batches.length);
-    const stored = batches.flatMap(({ requests }) => requests);
-    // Validate the job requests, because a later release may have stored request types that this one does not know.
-    const invalid = new Map(stored.flatMap((request) => problemOf(request)));
-    const valid = stored.filter((request) => !invalid.has(request));
-    const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
-      invalid.get(request) ?? (responses[valid.indexOf(request)] as JobResponse);
+    const { valid, responseTo } = validated(batches.flatMap(({ requests }) => requests));
     this.scheduler.decideTogether({
       requests: valid,
       completes: last.slot >= pass.end ? pass.mark : undefined,
@@ -192,17 +187,15 @@ export class RequestFeed {
 
   private take(take: Take): void {
     const { scheduler, queue, ports } = this;
-    const invalid = new Map(take.requests.flatMap((request) => problemOf(request)));
-    const valid = take.requests.filter((request) => !invalid.has(request));
+    const { valid, responseTo } = validated(take.requests);
     scheduler.decideTogether({
       requests: valid,
       take,
       applied: (responses) => {
-        for (const [offset, response] of responses.entries())
-          if (response.kind !== 'recorded') ports.rejected(valid[offset] as JobRequest, response);
-        for (const [request, response] of invalid) {
-          ports.rejected(request, response);
-          scheduler.review(recordName(request));
+        for (const request of take.requests) {
+          const response = responseTo(request, responses);
+          if (response.kind !== 'recorded') ports.rejected(request, response);
+          if (response.kind === 'invalid') scheduler.review(recordName(request));
         }
         this.rest({ hasMore: queue.taken(take) });
       },
@@ -232,7 +225,15 @@ function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[]
   return count < 0 ? batches : batches.slice(0, Math.max(1, count));
 }
 
-function problemOf(request: JobRequest): [JobRequest, JobResponse][] {
-  const problem = storedRequestProblem(request);
-  return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
+/** A later release may have stored requests that this one does not know. The scheduler decides only the `valid` ones. */
+function validated(requests: readonly JobRequest[]): {
+  readonly valid: readonly JobRequest[];
+  readonly responseTo: (request: JobRequest, responses: readonly JobResponse[]) => JobResponse;
+} {
+  const valid = requests.filter((request) => storedRequestProblem(request) === undefined);
+  return {
+    valid,
+    responseTo: (request, responses) =>
+      responses[valid.indexOf(request)] ?? { kind: 'invalid', problem: storedRequestProblem(request) as string },
+  };
 }

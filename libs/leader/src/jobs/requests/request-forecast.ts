@@ -1,4 +1,5 @@
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { within } from '../../primitives/clock.js';
 import { ExpectedJobs } from '../core/expected-jobs.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
@@ -45,10 +46,7 @@ export class RequestForecast {
     const { clock } = this.replica.ports;
     const read = this.queue.then(() => this.read(deadline));
     this.queue = Promise.allSettled([read]);
-    await new Promise((resolve, reject) => {
-      const timer = clock.setTimer(deadline, () => reject(new Error('the stored job requests were not read in time')));
-      void read.then(resolve, reject).finally(() => timer.cancel());
-    });
+    await within(clock, deadline, read, tooLate);
     return this.extend().jobs;
   }
 
@@ -60,7 +58,7 @@ export class RequestForecast {
 
   private async read(deadline: number): Promise<void> {
     const { replica, source } = this;
-    if (replica.ports.clock.now() >= deadline) throw new Error('the stored job requests were not read in time');
+    if (replica.ports.clock.now() >= deadline) return tooLate();
     const { log, slot: end } = await responseOf<RequestPosition>((callback) => source.last(callback));
     const known = this.unapplied.at(-1);
     // The server may have lost the last batch that was read, and given its slot to another.
@@ -93,6 +91,10 @@ export class RequestForecast {
       );
     return this.forecast;
   }
+}
+
+function tooLate(): Promise<never> {
+  return Promise.reject(new Error('the stored job requests were not read in time'));
 }
 
 function responseOf<Result>(query: (callback: (result: Result | undefined) => void) => void): Promise<Result> {

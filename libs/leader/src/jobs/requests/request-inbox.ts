@@ -1,8 +1,7 @@
-import { randomBytes } from 'node:crypto';
-import { type Inbox, type InboxPage, type InboxRow, InboxUnavailableError } from '../../log-store/inbox.js';
+import { type Inbox, type InboxRow, InboxUnavailableError } from '../../log-store/inbox.js';
 import type { SharedLog } from '../../log-store/shared-log.js';
 import { WriteRefusedError } from '../../log-store/write-refused-error.js';
-import { type Clock, type Timer, sleep } from '../../primitives/clock.js';
+import { type Clock, type Timer, settledBy, sleep } from '../../primitives/clock.js';
 import {
   IndeterminateError,
   InvalidOptionsError,
@@ -15,7 +14,7 @@ import { conflictTextOf, decodeInboxRow, encodeInboxRecord, isDueSoon } from './
 import { batchLength, batchRequestsMax } from './request-batch.js';
 import type { TransactionCall } from './transaction-call.js';
 
-/** After this many requests that no leader has confirmed, a process waits for the result of its next one. */
+/** While this many of a process's rows may be unapplied, its calls wait for their results. */
 export const unconfirmedMax = 2000;
 /**
  * A commit is not announced, because `NOTIFY` would make it take a server-wide lock. This process polls most often right
@@ -50,6 +49,8 @@ export interface RequestInboxPorts {
   hasLeader(): boolean;
   /** Resolves when this process takes part in the group, and rejects if it may not send requests. */
   joined(): Promise<void>;
+  /** Counts the requests in the inbox and in the log that no leader has applied. */
+  waitingCount(): Promise<number>;
   /** Moves the batch with `Inbox.moveToLog`. Returns false if nothing was moved. */
   move(log: SharedLog, batch: InboxBatch): Promise<boolean>;
   warn(text: string): void;
@@ -60,12 +61,13 @@ export interface RequestInboxPorts {
  * Every instance polls, because the writer may die first.
  */
 export class RequestInbox {
-  private readonly sender = randomBytes(6).toString('hex');
   /** It is set once the table is known to be usable. */
   private inbox: Inbox | undefined;
   private preparing: Promise<void> | undefined;
   private batches = 0;
-  private unconfirmed = 0;
+  /** How many rows this process has inserted outside transactions, and how many of them are known to be applied. */
+  private deposited = 0;
+  private confirmed = 0;
   private unannounced = 0;
   private urgentAt = -Infinity;
   private timer: Timer | undefined;
@@ -83,19 +85,16 @@ export class RequestInbox {
     return this.inbox?.isUsable === true && this.inbox.isConnected;
   }
 
-  get needsConfirmation(): boolean {
-    return this.unconfirmed >= unconfirmedMax;
+  get isPooled(): boolean {
+    return this.inbox?.isPooled === true;
   }
 
   /** Learns the server's id. If that fails, the last known one is used, and the insert rejects another server. */
   async ready(): Promise<void> {
-    const { inbox, ports } = this;
+    const { clock } = this.ports;
     const preparing = (this.preparing ??= this.prepare().finally(() => (this.preparing = undefined)));
-    if (inbox?.isUsable !== true) return preparing;
-    const { promise: timeout, resolve } = Promise.withResolvers<void>();
-    const timer = inbox.sharesPool ? ports.clock.setTimer(ports.clock.now() + reconnectMs, resolve) : undefined;
-    await Promise.race([Promise.allSettled([preparing]), timeout]);
-    timer?.cancel();
+    if (this.inbox?.isUsable !== true) return preparing;
+    await (this.isPooled ? settledBy(clock, clock.now() + reconnectMs, preparing) : Promise.allSettled([preparing]));
   }
 
   /** Writes a request in the application's transaction. */
@@ -120,9 +119,12 @@ export class RequestInbox {
   async deposit(requests: readonly JobRequest[], deadline: number): Promise<boolean> {
     const { inbox, ports } = this;
     const { clock } = ports;
-    if (inbox?.isUsable !== true || !ports.isTaken() || this.needsConfirmation) return false;
+    if (inbox?.isUsable !== true || !ports.isTaken()) return false;
+    const isBehind = (): boolean => this.deposited - this.confirmed >= unconfirmedMax;
+    if (isBehind()) await Promise.allSettled([this.confirm()]);
+    if (isBehind()) return false;
     const [now, batch] = [clock.epochMs(), ++this.batches];
-    const records = requests.map((request) => encodeInboxRecord(request, now, this.sender));
+    const records = requests.map((request) => encodeInboxRecord(request, now));
     for (let isInDoubt = false; ; await sleep(clock, pauseMsMax / 2)) {
       try {
         await inbox.insert(batch, records);
@@ -134,46 +136,50 @@ export class RequestInbox {
         isInDoubt = true;
       }
     }
-    this.unconfirmed += requests.length;
+    this.deposited += requests.length;
     this.unannounced += requests.length;
-    if (this.unannounced >= wakeAfterRows || requests.some((request) => isDueSoon(request, now))) this.wake(inbox);
+    const isUrgent = requests.some((request) => isDueSoon(request, now));
+    if (isUrgent || this.unannounced >= wakeAfterRows) this.wake(inbox, { isUrgent });
     else this.pollIn(wakeAfterMs);
     return true;
   }
 
-  /** Call it when a leader has applied a request for which `clearWay` ran while `needsConfirmation` was set. */
-  confirm(): void {
-    if (this.needsConfirmation) this.unconfirmed = 0;
-  }
-
   /**
-   * Removes the committed rows that must take effect before these requests, so that the caller can append them to the
-   * log. A few rows are moved into the log, and many are left to the leader. Resolves to false if there were none.
+   * Removes the committed rows that must take effect before `requests`, or else all of them. A few rows are moved into
+   * the log, and many are left to the leader while it takes them. Resolves to false if there were none.
+   *
+   * @param readBy - The deadline of a read, which moves rows only if it cannot wake the leader.
    */
-  async clearWay(log: SharedLog, requests?: readonly JobRequest[]): Promise<boolean> {
+  async clearWay(
+    log: SharedLog,
+    { requests, readBy = Infinity }: { readonly requests?: readonly JobRequest[]; readonly readBy?: number } = {},
+  ): Promise<boolean> {
+    const { clock, isTaken, hasLeader, move } = this.ports;
     const inbox = log.inbox as Inbox;
     const texts = requests && [...new Set(requests.map(conflictTextOf))];
-    if (this.needsConfirmation) texts?.push(this.sender);
-    const first = await inbox.read({ texts });
-    // Later rows are left for later, so that the loop ends even if requests keep arriving.
-    const end = first.positions.at(-1);
+    let { positions, rows } = await inbox.read({ texts });
+    // Later rows are left for later, so that the loops end even if requests keep arriving.
+    const end = positions.at(-1);
     if (end === undefined) return false;
-    let { rows } = await this.awaitLeader(inbox, first, { texts, leftMax: batchRequestsMax, deadline: Infinity });
-    while (rows[0] !== undefined && rows[0].position <= end) {
+    const left = (): number => positions.findLastIndex((position) => position <= end) + 1;
+    const movedMax = readBy === Infinity || inbox.isPooled ? batchRequestsMax : 0;
+    let stallsAt = clock.now() + stallMs;
+    for (let pauseMs = 4; left() > movedMax && isTaken() && hasLeader(); pauseMs *= 2) {
+      if (clock.now() >= Math.min(readBy, stallsAt)) break;
+      this.wake(inbox, { isUrgent: true });
+      await sleep(clock, Math.min(pauseMs, pauseMsMax), readBy);
+      const before = left();
+      ({ positions, rows } = await inbox.read({ texts }));
+      if (left() < before) stallsAt = clock.now() + stallMs;
+    }
+    while (rows[0] !== undefined && rows[0].position <= end && clock.now() < readBy) {
       const batch = firstBatchOf(rows);
-      const isMoved = await this.ports.move(log, batch);
+      const isMoved = await move(log, batch);
       if (isMoved && batch.positions.at(-1) === end) break;
       rows = rows.slice(batch.positions.length);
       if (!isMoved || rows.length === 0) ({ rows } = await inbox.read({ texts }));
     }
     return true;
-  }
-
-  /** Waits until the rows that were committed before the call are gone. Resolves to false if there were none. */
-  async awaitTaken({ inbox }: SharedLog, deadline: number): Promise<boolean> {
-    const first = await (inbox as Inbox).read({});
-    await this.awaitLeader(inbox as Inbox, first, { texts: undefined, leftMax: 0, deadline });
-    return first.positions.length > 0;
   }
 
   /** Begins to poll once that is needed. */
@@ -186,31 +192,18 @@ export class RequestInbox {
     this.timer?.cancel();
   }
 
-  /** Waits while a leader is taking the rows of `first`, until only `leftMax` remain. Returns the last page read. */
-  private async awaitLeader(
-    inbox: Inbox,
-    first: InboxPage,
-    { texts, leftMax, deadline }: { texts: readonly string[] | undefined; leftMax: number; deadline: number },
-  ): Promise<InboxPage> {
-    const { clock, isTaken, hasLeader } = this.ports;
-    const end = first.positions.at(-1) ?? 0;
-    const leftIn = ({ positions }: InboxPage): number => positions.findLastIndex((position) => position <= end) + 1;
-    let [page, stallsAt] = [first, clock.now() + stallMs];
-    for (let pauseMs = 4; leftIn(page) > leftMax && isTaken() && hasLeader(); pauseMs *= 2) {
-      if (clock.now() >= Math.min(deadline, stallsAt)) break;
-      this.wake(inbox);
-      await sleep(clock, Math.min(pauseMs, pauseMsMax), deadline);
-      const left = leftIn(page);
-      page = await inbox.read({ texts });
-      if (leftIn(page) < left) stallsAt = clock.now() + stallMs;
-    }
-    return page;
-  }
-
-  private wake(inbox: Inbox): void {
+  /** Behind a pooler, an announcement makes this process poll often, which is worth its cost only if a caller waits. */
+  private wake(inbox: Inbox, { isUrgent }: { readonly isUrgent: boolean }): void {
     this.unannounced = 0;
     this.ports.log.grew();
-    inbox.announce();
+    if (isUrgent || !inbox.isPooled) inbox.announce();
+  }
+
+  /** Rows that were only moved into the log still count. */
+  private async confirm(): Promise<void> {
+    const { deposited } = this;
+    const waiting = await this.ports.waitingCount();
+    this.confirmed = Math.max(this.confirmed, deposited - waiting);
   }
 
   private async prepare(): Promise<void> {
@@ -268,7 +261,7 @@ export class RequestInbox {
       throw error;
     });
     if ((await inbox.count()) === 0) return;
-    if (this.ports.isTaken()) this.wake(inbox);
+    if (this.ports.isTaken()) this.wake(inbox, { isUrgent: this.ports.clock.now() < this.urgentAt + pollMsMax });
     else await this.clearWay(log);
   }
 }

@@ -23,7 +23,7 @@ import { RequestForecast } from './request-forecast.js';
 import { type InboxBatch, RequestInbox } from './request-inbox.js';
 import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
-import { type Clock, sleep } from '../../primitives/clock.js';
+import { type Clock, settledBy, sleep } from '../../primitives/clock.js';
 
 /** The maximum number of stored job requests that no leader has applied yet. */
 export const backlogRequestsMax = 20_000;
@@ -34,6 +34,8 @@ const retainedSlots = 1000;
 const retryMsMax = 50;
 /** Once a read takes this long, saving a round trip is worth an additional statement. */
 const slowReadMs = 100;
+/** How long a read waits for the leader to apply earlier calls. Behind a pooler, the leader must first poll. */
+const settleMs = { direct: 500, pooled: 1500 };
 
 interface StoredRecord {
   /** The number of requests in all batches up to and including the slot `seen`. */
@@ -94,6 +96,7 @@ export class RequestLog implements RequestChannel, RequestSource {
         isTaken: () => ledger.coverage?.takesInbox === true,
         hasLeader: () => replica.status?.leader !== undefined,
         joined: () => this.joined(),
+        waitingCount: () => this.waitingCount(),
         move: (log, batch) => this.move(log, batch),
         warn,
       });
@@ -127,11 +130,10 @@ export class RequestLog implements RequestChannel, RequestSource {
     try {
       // On a slow server, losing the competition for a new log's first slot can take until the deadline.
       for (let attempts = 0; attempts < 2 || clock.now() < deadline; attempts++) {
-        const isConfirming = inbox?.needsConfirmation;
         const batch = await this.log.useConcurrently(async (log) => {
           const clearing = clock.now();
           const [hadRows, tail] = await Promise.all([
-            inbox?.clearWay(log, isNearLimit ? undefined : requests),
+            inbox?.clearWay(log, isNearLimit ? {} : { requests }),
             this.endAfterApplied(log, deadline),
           ]);
           // The time that a backlog of the inbox has taken does not count.
@@ -140,7 +142,6 @@ export class RequestLog implements RequestChannel, RequestSource {
         });
         if (batch !== undefined) {
           this.log.grew();
-          if (isConfirming) void this.confirmInbox(batch, deadline);
           return this.results.of(batch, deadline);
         }
         // This append competed with another for one position. The random pause keeps the two from colliding again.
@@ -156,21 +157,23 @@ export class RequestLog implements RequestChannel, RequestSource {
     return this.server.refusal;
   }
 
-  async settle(deadline: number): Promise<void> {
-    const { inbox, ledger } = this;
+  async settle(): Promise<void> {
+    const { inbox, ledger, clock } = this;
     if (inbox === undefined || !ledger.coverage?.takesInbox || !ledger.hasHandler) return;
-    // Another process may have moved the rows into the log.
-    const tail = await this.log.useConcurrently(async (log) => {
-      const [hadRows, end] = await Promise.all([inbox.awaitTaken(log, deadline), endOf(log)]);
-      return hadRows ? endOf(log) : end;
+    const deadline = clock.now() + (inbox.isPooled ? settleMs.pooled : settleMs.direct);
+    const applied = this.log.useConcurrently(async (log) => {
+      await inbox.clearWay(log, { readBy: deadline });
+      // The rows were taken by the leader, or moved into the log.
+      const [tail] = await Promise.all([endOf(log), this.catchUp(deadline)]);
+      await this.results.untilApplied({ log: logIdOf(tail), slot: tail.slot }, deadline);
     });
-    await this.results.untilApplied({ log: logIdOf(tail), slot: tail.slot }, deadline);
+    await settledBy(clock, deadline, applied);
   }
 
   async expectedJobs(deadline: number, requests: readonly JobRequest[]): Promise<ExpectedJobs> {
     const { inbox, clock } = this;
     const clearing = clock.now();
-    if (inbox !== undefined && (await this.log.useConcurrently((log) => inbox.clearWay(log, requests))))
+    if (inbox !== undefined && (await this.log.useConcurrently((log) => inbox.clearWay(log, { requests }))))
       deadline += clock.now() - clearing;
     return this.forecast.refresh(deadline);
   }
@@ -256,11 +259,6 @@ export class RequestLog implements RequestChannel, RequestSource {
     while (replica.status === undefined && this.clock.now() < deadline) await sleep(this.clock, retryMsMax);
     if (replica.status === undefined) throw new Error(replica.ports.engine.serverProblem ?? 'it has not started');
     this.requireOwnSecret();
-  }
-
-  private async confirmInbox(batch: StoredBatch, deadline: number): Promise<void> {
-    await this.results.untilApplied(batch, deadline);
-    if (this.ledger.lastAppliedSlot(batch.log) >= batch.slot) this.inbox?.confirm();
   }
 
   /** The backlog's limit does not apply, because these requests are committed. An unknown outcome needs no retry. */

@@ -1,5 +1,6 @@
 import { UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { settledBy } from '../../primitives/clock.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobResponse, JobReceipt, JobRequest } from '../core/job-request.js';
@@ -86,13 +87,8 @@ export class RequestResults {
     const { clock } = replica.ports;
     const isVacant = (): boolean => clock.now() - (server.vacantSince ?? Infinity) >= electionMs;
     if (!isVacant()) return false;
-    await new Promise<void>((resolve) => {
-      const timer = clock.setTimer(deadline, resolve);
-      void Promise.allSettled([server.readEnd().then((end) => replica.applied(end, deadline))]).then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    const caughtUp = server.readEnd().then((end) => replica.applied(end, deadline));
+    await settledBy(clock, deadline, caughtUp);
     return isVacant();
   }
 

@@ -83,9 +83,7 @@ export class JobAgenda {
   }
 
   slotsOf(handler: string): HandlerSlots {
-    const slots = this.slots.get(handler) ?? new HandlerSlots();
-    this.slots.set(handler, slots);
-    return slots;
+    return this.slots.getOrInsertComputed(handler, () => new HandlerSlots());
   }
 
   /** Dequeues a job that the scheduler has evaluated, and records its status and when to evaluate it next. */

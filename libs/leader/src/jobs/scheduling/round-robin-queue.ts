@@ -15,10 +15,7 @@ export class RoundRobinQueue {
 
   /** Adds a record. One that is already queued keeps its position and its time. */
   add(name: string, at: number): void {
-    const { job } = targetOf(name);
-    const records = this.jobs.get(job) ?? new RecordQueue();
-    records.add(name, at);
-    this.jobs.set(job, records);
+    this.jobs.getOrInsertComputed(targetOf(name).job, () => new RecordQueue()).add(name, at);
   }
 
   /** Returns Infinity if the record is not queued. */

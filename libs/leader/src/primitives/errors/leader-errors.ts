@@ -454,7 +454,7 @@ export class JobRefusedError extends LeaderError {
       paused: 'is paused: resume it first',
       tooManyWaiting: 'has too many runs or requests waiting: retry when some have finished',
       tooManySchedules:
-        'cannot have another schedule, because the group has reached its limit: unschedule some, or raise jobs.schedulesMax',
+        'cannot have another schedule, because the group has reached its limit: unschedule some, or see jobs.schedulesMax',
       needsId: 'is a handler and does not run by itself: pass the id of one of its schedules',
       declared: 'is still declared by a running instance: delete it from the code first, or pause it',
       backlogFull:
