@@ -254,6 +254,11 @@ describe.each(['', 'red'])('--long-names shorten, for similar names with the opt
     expect(afterRemoval([a, b], [tagA, tagB], untagged)).toBe(`${tagA}; ${tagB}`);
   });
 
+  it('adds a third row for a removed untagged toy only once the first two have their tags', () => {
+    expect(afterRemoval([a, b, c], [tagA, tagB], untagged)).toBe(`${tagA}; ${tagB}; ${tagC}`);
+    expect(afterRemoval([a, b, c], [tagB], untagged)).toMatch(/line 2: .*removed toy/);
+  });
+
   it('accepts those rows after the new name is edited, or without the old toy', () => {
     expect(namesOf([a, `Big ${b}`], [untagged])).toEqual([untagged, expect.stringMatching(/^Big /)]);
     expect(namesOf([a, b], ['Kite'])).toEqual([tagA, tagB]);

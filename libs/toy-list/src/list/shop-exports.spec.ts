@@ -105,6 +105,12 @@ describe('the import of product CSV files exported by shop systems', () => {
     expect(messageOf(list)).toContain('line 4: ",7," looks like the total');
   });
 
+  it('imports a last variant whose handle is a word for "total"', () => {
+    const list = 'Handle,Title,Option1 Value,Stock,Price\nsoma,Soma,Large,3,9\nsoma,,Regular,2,12';
+
+    expect(toysOf(list)).toEqual(['Soma (Large) 3 900', 'Soma 2 1200']);
+  });
+
   it('reports a row that is labelled as the total in another column, even if it includes skipped drafts', () => {
     const list = 'ID,Type,Name,Published,Stock,Price\n1,simple,Top,1,3,2\n2,simple,Owl,-1,1,1\n3,variable,Kite,1,,\n';
 

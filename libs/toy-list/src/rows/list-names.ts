@@ -1,4 +1,3 @@
-import { toSpreadsheetText } from '@toystore/contracts';
 import { identifierHeader } from '../table/column-words.js';
 import type { ListOptions } from '../table/list-options.js';
 import type { ProductRow } from '../table/product-rows.js';
@@ -10,6 +9,7 @@ import {
   nameWith,
   type ShortenedName,
   shortenedNames,
+  taggedSiblingsIn,
   type ToyName,
   type VariantOption,
 } from './toy-name.js';
@@ -43,8 +43,11 @@ export function listNames(rows: readonly ProductRow[], context: NamingContext): 
   if (stored.size === 0 || !names.some(isNew)) return names;
   const spellings = [...(removed.size > 0 ? [parts] : []), ...earlierSpelling(parts, columns)];
   const others = spellings.map((each) => namesOf(each, { ...context, existing: stored }));
+  const siblingCountOf = taggedSiblingsIn(stored);
+  // An import that has settled the contest for a removed toy's name has tagged both rows.
+  const isOpenContest = ({ text }: ListedName): boolean => !options.bringBack && siblingCountOf(text) < 2;
   const isStored = (name: ListedName | undefined): boolean =>
-    name !== undefined && (name.contested === undefined ? stored.has(name.text) : !options.bringBack);
+    name !== undefined && (name.contested === undefined ? stored.has(name.text) : isOpenContest(name));
   return names.map((name, offset) => (isNew(name) && others.map((each) => each[offset]).find(isStored)) || name);
 }
 
@@ -57,11 +60,10 @@ function earlierSpelling(
   { header, roles }: ToyColumns,
 ): readonly (readonly NameParts[])[] {
   const unread = header.matching(/^product option choices/).filter((offset) => roles.get('choice')?.includes(offset));
-  const differs = ({ column, value }: VariantOption): boolean =>
-    unread.includes(column) || toSpreadsheetText(value) !== value;
+  const differs = ({ column, isEscaped }: VariantOption): boolean => isEscaped || unread.includes(column);
   if (!parts.some(({ options }) => options.some(differs))) return [];
   const earlier = (option: VariantOption): readonly VariantOption[] =>
-    unread.includes(option.column) ? [] : [{ ...option, value: toSpreadsheetText(option.value) }];
+    unread.includes(option.column) ? [] : [{ ...option, value: `${option.isEscaped ? "'" : ''}${option.value}` }];
   return [parts.map(({ title, options }) => ({ title, options: options.flatMap(earlier) }))];
 }
 

@@ -73,7 +73,8 @@ export function readToyRows(
     const sums = { quantity: quantity.value, priceCents: price.value };
     // To detect a totals row, use the row's own name cell, not a name inherited from above, unless it is a variant.
     const ownName = parts[offset]?.suffix === '' ? cells.name : text;
-    const label = each.row.cells.find(Boolean) ?? '';
+    // A variant repeats its product's handle, which may be a word for "total".
+    const label = each.row.cells.find((cell, column) => cell && cell !== each.ancestors[0]?.cells[column]) ?? '';
     if (offset === rows.length - 1 && isTotalRow({ ...cells, name: ownName, label }, sums, result.toys)) {
       const where = `line ${line}: ${quoted(Object.values(cells).join(','))} looks like the total of the list`;
       problems.push({ where, wanted: 'left out; if it is a toy, give it another name or move it up' });

@@ -51,6 +51,14 @@ describe('the apostrophe with which an exporter escapes a cell', () => {
       toys: [{ name: "Top ('+3)" }, { name: 'Top (+6)' }],
     });
   });
+
+  it('stays only before the options that the file escapes', () => {
+    const list = "Title,Option1 Value,Option2 Value,Stock,Price\nTop,'+3,-,3,2";
+
+    expect(parseToys(list, { existing: new Map([["Top ('+3, -)", 200]]) })).toMatchObject({
+      toys: [{ name: "Top ('+3, -)" }],
+    });
+  });
 });
 
 it('distinguishes a name with its own apostrophe from one without in --only and --skip', () => {

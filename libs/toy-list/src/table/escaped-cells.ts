@@ -22,6 +22,8 @@ export function unescapedCell(cell: string, offset: number, textColumns: Readonl
 export function unescapedRows(rows: readonly Row[], textColumns: ReadonlySet<number> = new Set()): readonly Row[] {
   const unescaped = (cell: string, offset: number): string => unescapedCell(cell, offset, textColumns);
   return rows.map((row) =>
-    row.cells.some((cell) => cell.startsWith("'")) ? { ...row, cells: row.cells.map(unescaped) } : row,
+    row.cells.some((cell) => cell.startsWith("'"))
+      ? { ...row, cells: row.cells.map(unescaped), written: row.cells }
+      : row,
   );
 }

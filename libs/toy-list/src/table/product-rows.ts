@@ -7,6 +7,8 @@ export interface Row {
   /** The line of the file on which the row starts. */
   readonly line: number;
   readonly cells: readonly string[];
+  /** The cells as the file has them, if an escaping apostrophe may have been removed from `cells`. */
+  readonly written?: readonly string[];
   /** Why the row is not well-formed. Its cells are then only good enough to find the rows that depend on it. */
   readonly defect?: string;
 }
