@@ -78,14 +78,14 @@ afterEach(() => void jest.useRealTimers());
 describe('ProductLists during continuous writes', () => {
   const times = (count: number, pages: Pages): Pages[] => Array.from({ length: count }, () => pages);
 
-  // Three seconds and the burst pay for 80,000 toys. Each list may exceed that once.
+  // Three seconds and the burst pay for 80,000 toys in the whole list, and as many in pages. Each list may exceed that once.
   it.each<[string, Pages[], { rebuildsMax: number; waitMsMax: number }]>([
     ['one client polls all toys', [wholeList], { rebuildsMax: 9, waitMsMax: 500 }],
     ['50 clients poll all toys', times(50, wholeList), { rebuildsMax: 9, waitMsMax: 500 }],
     ['one client polls the first page', [[1]], { rebuildsMax: 81, waitMsMax: 50 }],
     ['one client polls every page', [allPages], { rebuildsMax: 90, waitMsMax: 500 }],
     ['50 clients poll every page', times(50, allPages), { rebuildsMax: 90, waitMsMax: 500 }],
-    ['clients poll all toys and every page', [wholeList, allPages], { rebuildsMax: 55, waitMsMax: 1000 }],
+    ['clients poll all toys and every page', [wholeList, allPages], { rebuildsMax: 99, waitMsMax: 500 }],
   ])('limits the rebuilds, and serves no stale list, when %s', async (_, clients, { rebuildsMax, waitMsMax }) => {
     const store = new Store(10_000);
 
@@ -122,6 +122,19 @@ describe('ProductLists during continuous writes', () => {
     await store.pollDuringWrites([wholeList], 3000);
 
     expect(await store.durationMsOf(allPages)).toBe(0);
+  });
+
+  it('does not delay storefronts that keep reading the first page because another client polls all toys', async () => {
+    const store = new Store(10_000);
+    await store.pollDuringWrites([wholeList], 3000);
+
+    for (let count = 0; count < 10; count++) {
+      store.write();
+      const [startMs, read] = [performance.now(), store.read([1]).then(() => performance.now())];
+      await store.pollDuringWrites([wholeList], 100);
+
+      expect(await Promise.race([read, Promise.resolve(Infinity)])).toBe(startMs);
+    }
   });
 
   it('reports a catalog that became unreachable during the delay, and recovers with it', async () => {

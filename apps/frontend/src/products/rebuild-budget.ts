@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 
 /** Rebuilding this many toys takes about 60 ms of CPU time in the catalog and the frontend together. */
 const toysPerSecond = 20_000;
-/** Enough for the longest list and all its pages, so that no reader waits after a single write. */
+/** Enough for two rebuilds of the longest list, so that no reader waits after a single write. */
 const burstMs = 1000;
 /** A list of up to this many toys costs about as much as any other request. */
 const shortListToysMax = 250;
@@ -11,9 +11,9 @@ const shortListToysMax = 250;
  * Limits the rate at which long lists are rebuilt while orders are in flight. Every sale outdates every list, so a client
  * that polls one would otherwise keep the event loop busy, and orders would wait for it.
  *
- * All lists share the budget, but a list waits only until the rebuilds up to its own last one are paid for. A list that
- * is read now and then therefore never waits for one that is polled. Each list exceeds the burst by at most one rebuild,
- * so no delay is longer than the cost of the whole list and all its pages.
+ * The whole list has one budget and its pages share another, so that a client that polls all toys delays no storefront.
+ * A page waits only until the rebuilds up to its own last one are paid for. A page that is read now and then therefore
+ * never waits for one that is polled, and no delay is longer than the cost of all toys.
  */
 @Injectable()
 export class RebuildBudget {
@@ -34,7 +34,8 @@ export class RebuildBudget {
   /** Records that a list was rebuilt. A rebuild that delays no order is free. */
   charge(page: number | undefined, { toyCount }: { readonly toyCount: number }): void {
     if (this.orderCount === 0 || toyCount <= shortListToysMax) return;
-    const startMs = Math.max(performance.now(), ...this.paidAtMs.values());
+    const sharing = [...this.paidAtMs].filter(([other]) => (other === undefined) === (page === undefined));
+    const startMs = Math.max(performance.now(), ...sharing.map(([, paidAtMs]) => paidAtMs));
     this.paidAtMs.set(page, startMs + (1000 * toyCount) / toysPerSecond);
   }
 
