@@ -24,6 +24,10 @@ export function becomeFollower(
   raft.trace({ kind: 'becameFollower', term: raft.term, leader: to.leader, why: to.why });
 }
 
+export function adoptReportedTerm(raft: RaftState, from: ReplicaId, term: Term): void {
+  becomeFollower(raft, { term, leader: undefined, why: `${from} reported the newer term ${term}` });
+}
+
 function abandonLeadership(raft: RaftState, why: string): void {
   const { leadership } = raft;
   if (leadership === undefined) return;

@@ -2,7 +2,7 @@ import type { ReplicaId, Term } from '../ids.js';
 import { invariant } from '../invariant.js';
 import { becomeLeader } from '../leadership/become-leader.js';
 import type { PreVoteResponse, VoteResponse } from '../message.js';
-import { becomeFollower } from '../roles.js';
+import { adoptReportedTerm } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Campaign } from '../state/campaign.js';
 import { hasLiveLeader } from './votes.js';
@@ -90,7 +90,7 @@ export function startElection(
  * replica starts its next election early only if it has no live leader.
  */
 function adoptNewerTerm(raft: RaftState, from: ReplicaId, term: Term): void {
-  becomeFollower(raft, { term, leader: undefined, why: `${from} reported the newer term ${term}` });
+  adoptReportedTerm(raft, from, term);
   if (!hasLiveLeader(raft)) raft.election.retrySoon(raft.now);
 }
 

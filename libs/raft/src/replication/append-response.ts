@@ -1,21 +1,14 @@
 import type { LogIndex, ReplicaId, Term } from '../ids.js';
 import { invariant } from '../invariant.js';
 import type { AppendResponse } from '../message.js';
-import { becomeFollower } from '../roles.js';
+import { adoptReportedTerm } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Follower, InflightRequest } from '../state/follower.js';
 import { recordStore } from './record-store.js';
 
 /** Handles an AppendEntries response on the leader (Raft §5.3). */
 export function receiveAppend(raft: RaftState, from: ReplicaId, response: AppendResponse): void {
-  if (response.term > raft.term) {
-    becomeFollower(raft, {
-      term: response.term,
-      leader: undefined,
-      why: `${from} reported the newer term ${response.term}`,
-    });
-    return;
-  }
+  if (response.term > raft.term) return adoptReportedTerm(raft, from, response.term);
   const follower = response.term === raft.term ? raft.leadership?.followerOf(from) : undefined;
   if (follower === undefined) {
     raft.drop(from, response, `it belongs to the leadership of term ${response.term}`);

@@ -1,6 +1,6 @@
 import type { LogIndex, ReplicaId } from '../ids.js';
 import type { HeartbeatRequest, HeartbeatResponse } from '../message.js';
-import { becomeFollower, followLeader } from '../roles.js';
+import { adoptReportedTerm, followLeader } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Follower } from '../state/follower.js';
 import type { Leadership } from '../state/leadership.js';
@@ -65,14 +65,7 @@ export function handleHeartbeat(raft: RaftState, from: ReplicaId, request: Heart
 }
 
 export function receiveHeartbeat(raft: RaftState, from: ReplicaId, response: HeartbeatResponse): void {
-  if (response.term > raft.term) {
-    becomeFollower(raft, {
-      term: response.term,
-      leader: undefined,
-      why: `${from} reported the newer term ${response.term}`,
-    });
-    return;
-  }
+  if (response.term > raft.term) return adoptReportedTerm(raft, from, response.term);
   const follower = response.term === raft.term ? raft.leadership?.followerOf(from) : undefined;
   if (follower === undefined) raft.drop(from, response, `it belongs to the leadership of term ${response.term}`);
   else if (follower.mayBeReplaced(response))

@@ -1,7 +1,7 @@
 import type { LogIndex, ReplicaId } from '../ids.js';
 import { invariant } from '../invariant.js';
 import type { SnapshotResponse } from '../message.js';
-import { becomeFollower } from '../roles.js';
+import { adoptReportedTerm } from '../roles.js';
 import type { RaftState } from '../state.js';
 import type { Follower } from '../state/follower.js';
 import { outgoing } from '../state/outgoing-snapshot.js';
@@ -48,14 +48,7 @@ export function sendSnapshotChunk(raft: RaftState, follower: Follower): void {
 }
 
 export function receiveSnapshotResponse(raft: RaftState, from: ReplicaId, response: SnapshotResponse): void {
-  if (response.term > raft.term) {
-    becomeFollower(raft, {
-      term: response.term,
-      leader: undefined,
-      why: `${from} reported the newer term ${response.term}`,
-    });
-    return;
-  }
+  if (response.term > raft.term) return adoptReportedTerm(raft, from, response.term);
   const follower = response.term === raft.term ? raft.leadership?.followerOf(from) : undefined;
   if (
     follower?.outgoingSnapshot === undefined ||

@@ -118,7 +118,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     rule: 'A replica that sees a later term adopts it and becomes a follower.',
     source: 'Raft, figure 2',
     breaks: 'Terms Are Adopted',
-    edits: [[response, 'if (response.term > raft.term) {', 'if (false) {']],
+    edits: [[response, 'if (response.term > raft.term)', 'if (false)']],
   },
   {
     name: 'term-not-raised-by-heartbeat-answer',
@@ -126,7 +126,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     rule: 'A replica that sees a later term adopts it and becomes a follower.',
     source: 'Raft, figure 2',
     breaks: 'Terms Are Adopted',
-    edits: [[heartbeat, 'if (response.term > raft.term) {', 'if (false) {']],
+    edits: [[heartbeat, 'if (response.term > raft.term)', 'if (false)']],
   },
   {
     name: 'match-of-what-was-sent',
