@@ -4,15 +4,13 @@ import { HttpException } from '@nestjs/common';
 import type { Dispatcher } from 'undici/index.js';
 import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { inSpan, sendInTrace } from '../../primitives/tracing.js';
+import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
 import { hostHeaders } from './forwarded-host.js';
 import { toHttp } from './leader-error-response.js';
 import { discardConnections, type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
 import { problemException } from './problem-details.js';
-
-/** The error codes of undici and the operating system which mean that the request was never sent. */
-const neverArrived = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT']);
 
 type Incoming = ParsedRequest & ClientRequest & { readonly originalUrl?: string };
 
@@ -73,7 +71,7 @@ async function relay(
     );
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'UND_ERR_HEADERS_TIMEOUT') discardConnections(route);
-    if (neverArrived.has(String((cause as NodeJS.ErrnoException).code)))
+    if (classifyFailure(cause) === 'unreachable')
       throw toHttp(new NoLeaderError(member.group, performance.now() - started, { cause }));
     throw unknownOutcome(route.leader, cause);
   }
