@@ -1,6 +1,5 @@
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
-import { Pool } from '../../primitives/undici.js';
-import type { CallHeaders } from '../signing/call-authenticator.js';
+import { type Dispatcher, Pool } from '../../primitives/undici.js';
 import { lookUpHost } from '../../primitives/host-lookup.js';
 import { keepAliveDelayMs } from '../../primitives/keep-alive.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
@@ -39,12 +38,6 @@ export interface MemberCalls {
     timeoutMs: number,
   ): Promise<string | undefined>;
   close(): Promise<void>;
-}
-
-interface TextResponse {
-  readonly status: number;
-  readonly headers: CallHeaders;
-  readonly text: string;
 }
 
 /**
@@ -169,8 +162,8 @@ export class HttpMemberCalls implements MemberCalls {
       ...(body && { 'content-type': isRaw ? 'application/octet-stream' : 'application/json' }),
       ...(introduction !== undefined && { [groupHeader]: introduction }),
     };
-    const send = async (signature: Record<string, string>): Promise<TextResponse> => {
-      const response = await (tracedRoutes.has(route) ? sendInTrace : sendInBackground)((trace) =>
+    const send = (signature: Record<string, string>): Promise<Dispatcher.ResponseData> =>
+      (tracedRoutes.has(route) ? sendInTrace : sendInBackground)((trace) =>
         this.pool(member).request({
           method,
           path,
@@ -179,9 +172,7 @@ export class HttpMemberCalls implements MemberCalls {
           signal,
         }),
       );
-      return { status: response.statusCode, headers: response.headers, text: await response.body.text() };
-    };
-    const call = { method, path, receiver: member.id, body: body ?? new Uint8Array() };
+    const call = { method, path, body: body ?? new Uint8Array() };
     const pool = this.pool(member);
     try {
       const { status, text } = await sendSigned(this.auth, member, call, send);

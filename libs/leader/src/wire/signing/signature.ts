@@ -1,3 +1,4 @@
+import type { Dispatcher } from '../../primitives/undici.js';
 import type { CallAuthenticator, CallHeaders, CallToSign } from './call-authenticator.js';
 
 type PlainCall = Pick<CallToSign, 'method' | 'path' | 'receiver' | 'body'>;
@@ -19,18 +20,21 @@ export type CallerAuth = CallAuthenticator | 'none' | AuthLookup;
 export class UnknownReceiverError extends Error {}
 
 /** Sends a call with its authentication headers, and once more after a 401 response if that may help. */
-export async function sendSigned<Response extends { readonly status: number; readonly headers: CallHeaders }>(
+export async function sendSigned(
   auth: CallerAuth,
   receiver: Receiver,
-  call: PlainCall,
-  send: (signature: Record<string, string>) => Promise<Response>,
-): Promise<Response> {
-  const first = typeof auth === 'function' ? await auth(receiver, { wasRejected: false }) : auth;
-  const response = await send(signatureOf(first, call));
+  request: Omit<PlainCall, 'receiver'>,
+  send: (signature: Record<string, string>) => Promise<Dispatcher.ResponseData>,
+): Promise<{ readonly status: number; readonly text: string }> {
+  const call = { ...request, receiver: receiver.id };
+  const select = (attempt: Parameters<AuthLookup>[1]) => (typeof auth === 'function' ? auth(receiver, attempt) : auth);
+  const first = await send(signatureOf(await select({ wasRejected: false }), call));
+  const response = { status: first.statusCode, text: await first.body.text() };
   if (response.status !== 401) return response;
-  const second = typeof auth === 'function' ? await auth(receiver, { wasRejected: true }) : auth;
-  const signature = signatureAfterRejection(second, call, response.headers);
-  return signature === undefined ? response : send(signature);
+  const signature = signatureAfterRejection(await select({ wasRejected: true }), call, first.headers);
+  if (signature === undefined) return response;
+  const second = await send(signature);
+  return { status: second.statusCode, text: await second.body.text() };
 }
 
 /**

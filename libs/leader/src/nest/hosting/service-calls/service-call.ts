@@ -1,5 +1,6 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac } from 'node:crypto';
 import type { GroupConfig } from '../../../group/options/parse-group-options.js';
+import { isOneOf } from '../../../wire/signing/derived-macs.js';
 
 export const serviceCallPath = '/leader/service-calls';
 
@@ -46,9 +47,7 @@ export function seal(key: Uint8Array, message: ServiceCall | ServiceResponse, in
 export function unseal<Message>(key: Uint8Array, sealed: unknown, inReplyTo = ''): Message | undefined {
   const { content, proof } = Object(sealed) as Readonly<Record<string, unknown>>;
   if (typeof content !== 'string' || typeof proof !== 'string') return undefined;
-  const [given, expected] = [Buffer.from(proof), Buffer.from(proofOf(key, content, inReplyTo))];
-  if (given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined;
-  return JSON.parse(content) as Message;
+  return isOneOf(proof, [proofOf(key, content, inReplyTo)]) ? (JSON.parse(content) as Message) : undefined;
 }
 
 function proofOf(key: Uint8Array, content: string, inReplyTo: string): string {
