@@ -3,7 +3,6 @@ import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import type { CallerAuth } from '../../wire/signing/signature.js';
 import type { MemberOptions } from '../../primitives/member.js';
-import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { encodeIntroduction } from '../../wire/group-id/introduction.js';
 import type { Outcome } from '../replicated-log/replicated-log.js';
 import { type LogResponse, parseLogResponse } from './log-response.js';
@@ -77,7 +76,7 @@ export class GroupCalls extends HttpMemberCalls {
   async propose(
     leader: MemberOptions,
     commandJson: string,
-    options: Pick<ProposalRequest, 'key' | 'needs' | 'timeoutMs'>,
+    options: { readonly key: string | undefined; readonly needs: number | undefined; readonly timeoutMs: number },
   ): Promise<Outcome<unknown>> {
     const head = JSON.stringify({ group: this.name, to: leader.id, ...options });
     const body = Buffer.from(`${head.slice(0, -1)},"command":${commandJson}}`);

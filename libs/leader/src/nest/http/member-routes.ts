@@ -2,28 +2,28 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { HttpException, Injectable } from '@nestjs/common';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { serviceCallPath } from '../hosting/service-calls/service-call.js';
 import { continueTrace } from '../../primitives/tracing.js';
 import { groupHeader } from '../../wire/group-id/introduction.js';
 import { UnverifiedCallError } from './call-verification.js';
 import { callExtension } from './extension-calls.js';
-import { LeaderHandlers } from './leader-handlers.js';
+import { leaderHandlers } from './leader-handlers.js';
 import { type MemberCall, type MemberReply, contentOf, groupNamedIn } from './member-call.js';
-import { ObserverHandlers } from './observer-handlers.js';
+import { propose, readIndex, readLog } from './observer-handlers.js';
 import { NodeReply } from './node-reply.js';
 import { rejectOtherGroup } from './other-group.js';
-import { PeerMessages } from './peer-messages.js';
-import { requestedGroup } from './requests.js';
+import { receivePeerMessage } from './peer-messages.js';
+import type { RouteHandlers, RouteRequest } from './requests.js';
 import { toHttp, withHttpErrors } from './leader-error-response.js';
 
-interface RouteRequest {
-  readonly query: { readonly group?: string; readonly name?: string; readonly after?: string };
-  /** The parsed body, or undefined if the request has none. */
-  readonly body: unknown;
-  readonly socket: Socket;
-}
-
-type RouteHandler = (request: RouteRequest) => unknown;
+/** Every route below `/leader`. */
+export const routeHandlers: RouteHandlers = {
+  ...leaderHandlers,
+  'GET /leader/log': (request) => withHttpErrors(() => readLog(request)),
+  'POST /leader/read-index': (request) => withHttpErrors(() => readIndex(request)),
+  'POST /leader/proposals': (request) => withHttpErrors(() => propose(request)),
+  'POST /leader/job-requests': ({ groups, body }) => callExtension(groups, 'job-requests', body),
+  'POST /leader/reports': ({ groups, body }) => callExtension(groups, 'reports', body),
+};
 
 /**
  * Implements this package's routes. They are called from Nest's router, from `VerifiedCalls` in front of that router,
@@ -31,39 +31,11 @@ type RouteHandler = (request: RouteRequest) => unknown;
  */
 @Injectable()
 export class MemberRoutes {
-  private readonly handlers: ReadonlyMap<string, RouteHandler>;
-  private readonly peers: PeerMessages;
-
-  constructor(private readonly groups: LeaderGroups) {
-    const leader = new LeaderHandlers(groups);
-    const observers = new ObserverHandlers(groups);
-    this.peers = new PeerMessages(groups);
-    this.handlers = new Map<string, RouteHandler>([
-      ['GET /leader/status', ({ query }) => leader.status(query.group)],
-      ['GET /leader/fitness', ({ query }) => leader.fitness(query.group)],
-      ['GET /leader/snapshot-part', ({ query }) => leader.snapshotPart(query.group, query.name)],
-      ['POST /leader/nominations', ({ body }) => leader.nominate(body)],
-      ['POST /leader/hints', ({ body }) => leader.hint(body)],
-      ['POST /leader/measurements', ({ query, body }) => leader.measurements(query.group, body)],
-      ['POST /leader/transfers', ({ body }) => leader.transfer(body)],
-      ['GET /leader/members', ({ query }) => leader.members(query.group)],
-      ['POST /leader/members', ({ body }) => leader.changeMembers(body)],
-      ['GET /leader/log', ({ query }) => withHttpErrors(() => observers.log(query.group, query.after))],
-      ['POST /leader/read-index', ({ body }) => withHttpErrors(() => observers.readIndex(body))],
-      ['POST /leader/proposals', ({ body }) => withHttpErrors(() => observers.propose(body))],
-      ['POST /leader/job-requests', ({ body }) => callExtension(groups, 'job-requests', body)],
-      ['POST /leader/reports', ({ body }) => callExtension(groups, 'reports', body)],
-      [
-        `POST ${serviceCallPath}`,
-        ({ query, body, socket }) =>
-          groups.memberStreams.posted.handle(requestedGroup(groups, query.group), body, socket),
-      ],
-    ]);
-  }
+  constructor(private readonly groups: LeaderGroups) {}
 
   /** @param route - The method and path, without any prefix that the application or a proxy has added. */
   has(route: string): boolean {
-    return this.handlers.has(route) || groupOfMessage(route) !== undefined;
+    return Object.hasOwn(routeHandlers, route) || groupOfMessage(route) !== undefined;
   }
 
   /**
@@ -74,14 +46,18 @@ export class MemberRoutes {
   async handle(route: string, call: MemberCall, reply: MemberReply): Promise<void> {
     // During a shutdown, close the connection. A proxy that kept reusing it would keep the server from closing.
     if (this.groups.memberStreams.posted.isDraining) reply.header('connection', 'close');
-    const handler = this.handlers.get(route);
-    if (handler === undefined) return this.peers.handle(groupOfMessage(route) ?? '', call, reply);
+    const handler = routeHandlers[route];
+    if (handler === undefined) return receivePeerMessage(this.groups, groupOfMessage(route) ?? '', call, reply);
     const query = (call.query ?? {}) as RouteRequest['query'];
     const body = route.startsWith('POST') ? await contentOf(call) : undefined;
     rejectOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
     const socket = (call.raw ?? call).socket as Socket;
     try {
-      sendJson(reply, 200, await continueTrace(call.headers, () => handler({ query, body, socket })));
+      sendJson(
+        reply,
+        200,
+        await continueTrace(call.headers, () => handler({ groups: this.groups, query, body, socket })),
+      );
     } catch (error) {
       throw toHttp(error);
     }

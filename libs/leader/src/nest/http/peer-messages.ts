@@ -1,5 +1,5 @@
 import type { HostedGroup } from '../hosting/hosted-group.js';
-import { LeaderGroups } from '../hosting/leader-groups.js';
+import type { LeaderGroups } from '../hosting/leader-groups.js';
 import { readBody } from '../hosting/raw-body.js';
 import { groupHeader } from '../../wire/group-id/introduction.js';
 import { MalformedMessageError } from '../../wire/transport/byte-frame.js';
@@ -9,40 +9,38 @@ import type { MemberCall, MemberReply } from './member-call.js';
 import { problemDetails } from './problem-details.js';
 
 /** Passes HTTP messages from other members to `HttpPeerTransport`, without a body parser or validation library. */
-export class PeerMessages {
-  constructor(private readonly groups: LeaderGroups) {}
-
-  async handle(name: string, request: MemberCall, reply: MemberReply): Promise<void> {
-    const group = this.groups.find(name);
-    const http = group?.http;
-    if (group === undefined || http === undefined) {
-      reject(reply, 404, 'This process has no such group.');
-      return;
+export async function receivePeerMessage(
+  groups: LeaderGroups,
+  name: string,
+  request: MemberCall,
+  reply: MemberReply,
+): Promise<void> {
+  const group = groups.find(name);
+  const http = group?.http;
+  if (group === undefined || http === undefined) return reject(reply, 404, 'This process has no such group.');
+  if (group.config.isClosed)
+    return reject(
+      reply,
+      403,
+      `Group ${name} has no secret, so it accepts no messages. Set LEADER_SECRET on all members.`,
+    );
+  const body = await readBody(request);
+  if (body === undefined || body.length === 0)
+    return reject(reply, 400, 'The body must have the type application/octet-stream.');
+  try {
+    const { [bootHeader]: boot, [groupHeader]: sender } = request.headers;
+    const response = await http.receive(body, request.raw?.socket ?? request.socket, boot, sender);
+    introduce(reply, group);
+    if (response === undefined) reply.status(204).send();
+    else {
+      reply.header('content-type', 'application/octet-stream');
+      reply.status(200).send(response);
     }
-    if (group.config.isClosed) {
-      reject(reply, 403, `Group ${name} has no secret, so it accepts no messages. Set LEADER_SECRET on all members.`);
-      return;
-    }
-    const body = await readBody(request);
-    if (body === undefined || body.length === 0) {
-      reject(reply, 400, 'The body must have the type application/octet-stream.');
-      return;
-    }
-    try {
-      const { [bootHeader]: boot, [groupHeader]: sender } = request.headers;
-      const response = await http.receive(body, request.raw?.socket ?? request.socket, boot, sender);
-      introduce(reply, group);
-      if (response === undefined) reply.status(204).send();
-      else {
-        reply.header('content-type', 'application/octet-stream');
-        reply.status(200).send(response);
-      }
-    } catch (error) {
-      introduce(reply, group);
-      if (error instanceof MalformedMessageError) reject(reply, 400, error.message);
-      else if (error instanceof WrongPeerError) reject(reply, 403, error.message);
-      else throw error;
-    }
+  } catch (error) {
+    introduce(reply, group);
+    if (error instanceof MalformedMessageError) reject(reply, 400, error.message);
+    else if (error instanceof WrongPeerError) reject(reply, 403, error.message);
+    else throw error;
   }
 }
 

@@ -1,38 +1,23 @@
+import type { Socket } from 'node:net';
 import { BadRequestException, NotFoundException } from '@nestjs/common';
 import { InvalidCallError, parseCall } from '../../wire/calls/parse-call.js';
 import { problemDetails, problemException } from './problem-details.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { LeaderGroups } from '../hosting/leader-groups.js';
 
-/**
- * The body of `POST /leader/nominations`, which a client outside the group sends when it believes that there is no
- * leader.
- */
-export interface Nomination {
-  readonly group: string | undefined;
-  /** The highest term that the sender has seen. */
-  readonly observedTerm: number;
-  /** The member that should start an election. The other members forget the leader. */
-  readonly nominee: string;
-  /** The leader that the sender suspects has failed. */
-  readonly suspect: string | undefined;
+export interface RouteRequest {
+  readonly groups: LeaderGroups;
+  readonly query: { readonly group?: string; readonly name?: string; readonly after?: string };
+  /** The parsed body, or undefined if the request has none. */
+  readonly body: unknown;
+  readonly socket: Socket;
 }
 
-/** The body of `POST /leader/hints`, which names the leader that the sender has discovered. */
-export interface LeaderHint {
-  readonly group: string | undefined;
-  readonly term: number;
-  readonly leader: string;
-}
-
-/** Body of `POST /leader/transfers`. */
-export interface TransferRequest {
-  readonly group: string | undefined;
-  readonly to: string | undefined;
-}
+/** The handlers of routes, by method and path. Each returns the body of the response. */
+export type RouteHandlers = Readonly<Record<string, (request: RouteRequest) => unknown>>;
 
 /** Body of `POST /leader/members`. */
-export interface MemberChange {
+interface MemberChange {
   readonly group: string | undefined;
   readonly change: 'addLearner' | 'promote' | 'demote' | 'remove';
   readonly id: string;

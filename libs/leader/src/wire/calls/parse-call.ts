@@ -1,11 +1,24 @@
-type Fields = Readonly<Record<string, 'term' | 'optionalTerm' | 'name' | 'optionalName' | 'any'>>;
+interface Kinds {
+  readonly term: number;
+  readonly optionalTerm: number | undefined;
+  readonly name: string;
+  readonly optionalName: string | undefined;
+  readonly any: unknown;
+}
+
+type Fields = Readonly<Record<string, keyof Kinds>>;
 
 /** The body of a call from another process is invalid, so the call was not executed. The response has status 400. */
 export class InvalidCallError extends Error {}
 
 // Validation is written by hand, because a few small bodies need no library and these routes must stay fast under heavy
 // load.
-export function parseCall<T>(body: unknown, fields: Fields): T {
+export function parseCall<const F extends Fields>(
+  body: unknown,
+  fields: F,
+): { readonly [Name in keyof F]: Kinds[F[Name]] };
+export function parseCall<T>(body: unknown, fields: Fields): T;
+export function parseCall(body: unknown, fields: Fields): unknown {
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw new InvalidCallError('the body must be a JSON object');
   const values = body as Record<string, unknown>;
@@ -23,7 +36,7 @@ export function parseCall<T>(body: unknown, fields: Fields): T {
       problems.push(`${name}: must be a string of 1–128 characters or omitted`);
   }
   if (problems.length > 0) throw new InvalidCallError(problems.join('; '));
-  return Object.fromEntries(Object.keys(fields).map((name) => [name, values[name]])) as T;
+  return Object.fromEntries(Object.keys(fields).map((name) => [name, values[name]]));
 }
 
 function isName(value: unknown): boolean {
