@@ -11,14 +11,13 @@ export class MalformedMessageError extends Error {
 
 const two32 = 2 ** 32;
 
-/** Writes into a buffer of known size; big-endian throughout. */
+/** Writes a frame of at most `bytesMax` bytes; big-endian throughout. */
 export class FrameWriter {
+  private readonly bytes: Buffer;
   private offset = 0;
 
-  private constructor(private readonly bytes: Buffer) {}
-
-  static ofSize(size: number): FrameWriter {
-    return new FrameWriter(Buffer.allocUnsafe(size));
+  constructor(bytesMax: number) {
+    this.bytes = Buffer.allocUnsafe(bytesMax);
   }
 
   u8(value: number): this {
@@ -37,9 +36,9 @@ export class FrameWriter {
   }
 
   /** Writes a string of at most 255 bytes, preceded by its length. */
-  shortString(encoded: Buffer): this {
-    this.u8(encoded.length);
-    this.offset += encoded.copy(this.bytes, this.offset);
+  shortString(text: string): this {
+    const length = this.bytes.write(text, this.offset + 1);
+    this.u8(length).offset += length;
     return this;
   }
 
@@ -50,16 +49,10 @@ export class FrameWriter {
     return this;
   }
 
-  /** Writes bytes without a length prefix, for data whose length the reader knows. */
-  raw(encoded: Buffer): this {
-    this.offset += encoded.copy(this.bytes, this.offset);
-    return this;
-  }
-
   done(): Buffer {
-    if (this.offset !== this.bytes.length)
+    if (this.offset > this.bytes.length)
       throw new RangeError(`frame of ${this.bytes.length} bytes was filled with ${this.offset}`);
-    return this.bytes;
+    return this.bytes.subarray(0, this.offset);
   }
 }
 

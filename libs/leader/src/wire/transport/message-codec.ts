@@ -48,51 +48,8 @@ const kindCodes = new Map<Message['kind'], number>(kinds.map((kind, code) => [ki
 
 const entryKinds = ['command', 'noop', 'membership'] as const satisfies readonly Entry['kind'][];
 const entryHeaderBytes = 8 + 1 + 4;
-
-const encodedIds = new Map<string, Buffer>();
-const encodedIdsMax = 1024;
-
-// Member ids come from a short configured list, so their encoded bytes are cached. Encoding them for each message would
-// be most of a heartbeat's cost.
-function encodedId(id: string): Buffer {
-  let encoded = encodedIds.get(id);
-  if (encoded === undefined) {
-    encoded = Buffer.from(id, 'utf8');
-    if (encodedIds.size < encodedIdsMax) encodedIds.set(id, encoded);
-  }
-  return encoded;
-}
-
-function bodyBytes(message: Message): number {
-  switch (message.kind) {
-    case 'preVoteRequest':
-      return 16;
-    case 'voteRequest':
-      return 17;
-    case 'preVoteResponse':
-    case 'voteResponse':
-      return 1;
-    case 'appendRequest':
-      return 28 + message.entries.reduce((bytes, entry) => bytes + entryHeaderBytes + entry.data.length, 0);
-    case 'appendResponse':
-      return (
-        1 +
-        (message.matchIndex === undefined ? 0 : 8) +
-        (message.conflict === undefined ? 0 : message.conflict.term === undefined ? 8 : 16)
-      );
-    case 'heartbeatRequest':
-    case 'snapshotResponse':
-      return 8;
-    case 'snapshotRequest':
-      return 40 + message.chunk.length;
-    case 'heartbeatResponse':
-    case 'timeoutNowRequest':
-    case 'timeoutNowResponse':
-      return 0;
-    default:
-      return unreachable(message);
-  }
-}
+/** The size of the largest message, which is a snapshot request, without its ids, chunk and configuration. */
+const fixedBytesMax = 65;
 
 const hasMatch = 1;
 const hasConflict = 2;
@@ -144,19 +101,6 @@ function writeBody(frame: FrameWriter, message: Message): FrameWriter {
   }
 }
 
-/** Returns the bytes that version 2 of the wire format appends to a message, or undefined if version 1 suffices. */
-function extensionOf(message: Message): Buffer | undefined {
-  if (message.kind === 'snapshotRequest') {
-    if (message.configuration === undefined) return undefined;
-    const configuration = encodeConfiguration(message.configuration);
-    return FrameWriter.ofSize(4 + configuration.length)
-      .bytes32(configuration)
-      .done();
-  }
-  const storeId = 'storeId' in message ? (message.storeId ?? 0) : 0;
-  return storeId === 0 ? undefined : FrameWriter.ofSize(8).u53(storeId).done();
-}
-
 function readExtension(frame: FrameReader, message: Message): Message {
   switch (message.kind) {
     case 'snapshotRequest':
@@ -184,22 +128,28 @@ function configuration(frame: FrameReader): Configuration {
 }
 
 export function encodeEnvelope({ from, to, message }: Envelope): Buffer {
-  const fromId = encodedId(from);
-  const toId = encodedId(to);
-  const extension = extensionOf(message);
-  const frame = FrameWriter.ofSize(
-    3 + 1 + fromId.length + 1 + toId.length + 16 + bodyBytes(message) + (extension?.length ?? 0),
+  const entries = message.kind === 'appendRequest' ? message.entries : [];
+  const snapshot = message.kind === 'snapshotRequest' ? message : undefined;
+  const configuration = snapshot?.configuration && encodeConfiguration(snapshot.configuration);
+  const storeId = 'storeId' in message ? (message.storeId ?? 0) : 0;
+  const dataBytes = entries.reduce(
+    (sum, { data }) => sum + entryHeaderBytes + data.length,
+    snapshot?.chunk.length ?? 0,
+  );
+  const frame = new FrameWriter(
+    fixedBytesMax + Buffer.byteLength(from + to) + dataBytes + (configuration?.length ?? 0),
   );
   frame
     .u8(magic)
-    .u8(extension === undefined ? version : extendedVersion)
+    .u8(configuration === undefined && storeId === 0 ? version : extendedVersion)
     .u8(kindCodes.get(message.kind) as number)
-    .shortString(fromId)
-    .shortString(toId)
+    .shortString(from)
+    .shortString(to)
     .u53(message.requestId)
     .u53(message.term);
   writeBody(frame, message);
-  if (extension !== undefined) frame.raw(extension);
+  if (configuration !== undefined) frame.bytes32(configuration);
+  if (storeId !== 0) frame.u53(storeId);
   return frame.done();
 }
 
