@@ -1,9 +1,10 @@
 import type { ReplicaId, StoredState } from '@quorumkit/raft';
 import type { PartStore } from '../../log-store/part-store.js';
+import type { GroupMember } from '../../primitives/member.js';
 import { MissingParts } from '../snapshots/missing-parts.js';
 import { SnapshotTaking } from '../snapshots/snapshot-taking.js';
+import { type QueryPeerHistory, decideFirstStart, isEmptyStore, prepareEmptyStore } from './first-start.js';
 import type { EngineHost, GroupEngine } from './group-engine.js';
-import { openingOf } from './opening.js';
 import { ReplicaDriver } from './replica-driver.js';
 import type { RaftPorts } from './replica-ports.js';
 
@@ -18,22 +19,17 @@ export class RaftMember implements GroupEngine {
   }
 
   async open(host: EngineHost): Promise<void> {
-    const { store, peerIdentities } = this.ports;
+    const { store, peerIdentities, queryHistory } = this.ports;
+    const { isJoining, firstStart } = host.config;
     const stored = await store.open();
     host.opened();
     if (stored.snapshot !== undefined) host.recover(stored.snapshot, store.parts?.recovered ?? new Map());
     peerIdentities?.own.logged({ truncateFrom: undefined, entries: stored.entries });
-    const opening = await openingOf(stored, {
-      config: host.config,
-      ports: this.ports,
-      observer: host.observer,
-      others: host.members().filter(({ id }) => id !== host.config.nodeId),
-      isStopped: () => host.isStopped(),
-      begins: (beganWith) => host.beganWith(beganWith),
-    });
-    if (host.isStopped()) return;
-    if (opening.kind === 'ready') this.takePart(opening.stored, host);
-    else this.takePartLater(opening.prepared, host).catch((error: unknown) => host.failed(error));
+    if (!isEmptyStore(stored) || othersOf(host).length === 0) this.takePart(stored, host);
+    else if (isJoining) this.takePart({ ...stored, storeId: await store.identify() }, host);
+    else if (queryHistory === undefined || firstStart === 'assumeNew') this.takePart(stored, host);
+    // The others may be waiting for this member to listen, so the startup does not wait for their responses.
+    else this.queryPeersFirst(stored, host, queryHistory).catch((error: unknown) => host.failed(error));
   }
 
   async close(): Promise<void> {
@@ -41,12 +37,25 @@ export class RaftMember implements GroupEngine {
     await this.ports.store.close();
   }
 
-  private async takePartLater(prepared: Promise<StoredState | undefined>, host: EngineHost): Promise<void> {
-    const stored = await prepared;
-    if (stored !== undefined && !host.isStopped()) this.takePart(stored, host);
+  /** A member without stored Raft state must learn from the others whether the group is new or the state was lost. */
+  private async queryPeersFirst(stored: StoredState, host: EngineHost, query: QueryPeerHistory): Promise<void> {
+    const { store, clock, bootId = '' } = this.ports;
+    const found = await decideFirstStart({
+      others: othersOf(host),
+      bootId,
+      clock,
+      query,
+      isStopped: () => host.isStopped(),
+      waiting: (silent) => host.observer.waitingForMembers?.(silent),
+    });
+    if (found.kind === 'stopped') return;
+    if (found.kind === 'newGroup') host.beganWith(found.beganWith);
+    else host.observer.storeLost?.(`${found.witness} has a log, this member's folder is empty`);
+    this.takePart(await prepareEmptyStore(store, stored, found, host.config.raft.id), host);
   }
 
   private takePart(stored: StoredState, host: EngineHost): void {
+    if (host.isStopped()) return;
     const { listener, observer, config } = host;
     const driver = new ReplicaDriver(
       { ...config.raft, driverHandsOver: true, slowFsyncMs: config.limits.slowFsyncMs },
@@ -85,4 +94,8 @@ export class RaftMember implements GroupEngine {
         host.observer.problem?.(`a part of the snapshot from ${from} could not be fetched`, error),
     });
   }
+}
+
+function othersOf(host: EngineHost): readonly GroupMember[] {
+  return host.members().filter(({ id }) => id !== host.config.nodeId);
 }
