@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { MemberOptions, GroupMember } from '../primitives/member.js';
 import type { SettledConfiguration } from '../wire/calls/settled-configuration.js';
 
@@ -36,7 +37,7 @@ export function learnMembers(known: KnownMembers, reported: SettledConfiguration
   return Object.freeze({
     ...known,
     asOfIndex: reported.asOfIndex,
-    members: isSameList(known.members, members) ? known.members : Object.freeze(members),
+    members: isDeepStrictEqual(new Set(known.members), new Set(members)) ? known.members : Object.freeze(members),
   });
 }
 
@@ -56,18 +57,4 @@ export function allMembersOf({ configured, members }: KnownMembers): readonly Me
 
 function configuredUrlOf({ configured }: KnownMembers, id: string): string | undefined {
   return configured.find((member) => member.id === id)?.url;
-}
-
-function isSameList(left: readonly GroupMember[], right: readonly GroupMember[]): boolean {
-  const isSame = (one: GroupMember, other: GroupMember | undefined): boolean =>
-    one.id === other?.id && one.url === other.url && one.priority === other.priority && one.kind === other.kind;
-  return (
-    left.length === right.length &&
-    left.every((member) =>
-      isSame(
-        member,
-        right.find(({ id }) => id === member.id),
-      ),
-    )
-  );
 }

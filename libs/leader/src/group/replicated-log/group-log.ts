@@ -122,7 +122,8 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
 
     const commandJson = toJson(command);
     if (key !== undefined) {
-      const earlier = flights.join(key, deadline, commandJson) ?? recordedOutcome(replica, key, commandJson);
+      const recorded = replica.state.results.get(key);
+      const earlier = flights.join(key, deadline, commandJson) ?? (recorded && recordedResult(recorded, commandJson));
       if (earlier !== undefined) return earlier;
       const index = this.keys.awaitedIndex(replica);
       if (index !== undefined)
@@ -145,15 +146,6 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
 
 function describeOutcome({ index, term, replayed }: Outcome<unknown>): Record<string, number | boolean> {
   return { 'leader.index': index, 'leader.term': term, 'leader.replayed': replayed };
-}
-
-function recordedOutcome(
-  replica: GroupReplica,
-  key: string,
-  commandJson: string,
-): Promise<Outcome<unknown>> | undefined {
-  const recorded = replica.state.results.get(key);
-  return recorded === undefined ? undefined : recordedResult(recorded, commandJson);
 }
 
 function replayFirst(error: unknown): Promise<Outcome<unknown>> {

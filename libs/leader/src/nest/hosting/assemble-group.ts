@@ -81,7 +81,7 @@ export interface AssembledGroup {
 /** The properties of a group's mode that the rest of the module needs, some of them before the group is assembled. */
 export interface GroupTraits {
   /** The engine, if a server stores the log. Other data of the process, such as fencing tokens, can go there too. */
-  readonly server?: SharedLogEngine;
+  readonly server: SharedLogEngine | undefined;
   /** The folder of the log, if this process stores it on its own disk. */
   readonly logFolder?: string | undefined;
   /** Whether elections and jobs need calls between the members. Otherwise, they need only the server. */
@@ -95,21 +95,14 @@ export interface GroupTraits {
 }
 
 export function traitsOf({ sharedLog: server, dataDir, ports }: GroupConfig): GroupTraits {
-  if (server !== undefined)
-    return {
-      server,
-      membersCallEachOther: false,
-      hasPeerStreams: false,
-      ownsUrl: false,
-      reportsFitnessAsLeader: false,
-    };
-  const logFolder = ports.logStore === undefined ? dataDir : undefined;
+  const isRaft = server === undefined;
   return {
-    logFolder,
-    membersCallEachOther: true,
-    hasPeerStreams: ports.transport === undefined,
-    ownsUrl: true,
-    reportsFitnessAsLeader: true,
+    server,
+    logFolder: isRaft && ports.logStore === undefined ? dataDir : undefined,
+    membersCallEachOther: isRaft,
+    hasPeerStreams: isRaft && ports.transport === undefined,
+    ownsUrl: isRaft,
+    reportsFitnessAsLeader: isRaft,
   };
 }
 

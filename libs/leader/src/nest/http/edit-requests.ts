@@ -19,8 +19,8 @@ export function editRequests(adapter: AbstractHttpAdapter, edit: Edit): void {
 }
 
 /**
- * Fastify logs and routes a request before its first hook, and WebSocket gateways listen to the server itself. This wraps `emit`,
- * because a listener for any of the events except `request` would change how Node.js responds.
+ * Fastify logs and routes a request before its first hook, and WebSocket gateways listen to the server itself. This
+ * wraps `emit`, because a listener for any of the events except `request` would change how Node.js responds.
  */
 function editBeforeListeners(server: EventEmitter, edit: Edit): void {
   // Instrumentation may patch the prototype later.

@@ -135,16 +135,10 @@ export class HttpPeerTransport implements PeerTransport {
 
   /** The round-trip time of control messages to each peer that responds, in whole ms. */
   roundTripsMs(): Record<string, number> {
-    return Object.fromEntries(
-      [...this.peers].flatMap(
-        ([
-          id,
-          {
-            control: { roundTripMs },
-          },
-        ]) => (roundTripMs === undefined ? [] : [[id, Math.round(roundTripMs)]]),
-      ),
-    );
+    const times: Record<string, number> = {};
+    for (const [id, { control }] of this.peers)
+      if (control.roundTripMs !== undefined) times[id] = Math.round(control.roundTripMs);
+    return times;
   }
 
   ignore(from: ReplicaId, requestId: number): void {

@@ -1,8 +1,8 @@
 import { METHOD_METADATA } from '@nestjs/common/constants.js';
-import { forwardToLeaderMetadata } from './forward-to-leader.decorator.js';
+import { leaderOnlyMetadata } from '../decorators/leader-only.guard.js';
+import { forwardToLeaderMetadata } from '../http/forward-to-leader.decorator.js';
 
 const namesLeader = 'use @LeaderOnly, whose error identifies the leader';
-const ownJobs = 'use @LeaderCron or @LeaderInterval';
 
 /**
  * The kinds of methods that other packages call directly, without an HTTP route. Each entry has the metadata key that
@@ -12,9 +12,10 @@ const calledWithoutRoute: readonly (readonly [metadata: string, what: string, in
   ['graphql:resolver_type', 'a GraphQL resolver', namesLeader],
   ['microservices:handler_type', 'a message handler', namesLeader],
   ['websockets:message_mapping', 'a message handler', namesLeader],
-  ['SCHEDULER_TYPE', 'a @nestjs/schedule job', ownJobs],
+  ['SCHEDULER_TYPE', 'a @nestjs/schedule job', 'use @LeaderCron or @LeaderInterval'],
   ['EVENT_LISTENER_METADATA', 'an event handler', 'begin it with `if (!election.isLeader()) return;`'],
 ];
+const calledWithoutGuards = calledWithoutRoute.filter(([, , instead]) => instead !== namesLeader);
 
 export interface UselessForwarding {
   /** Messages about places where `@ForwardToLeader` has no effect at all. */
@@ -43,8 +44,18 @@ export function uselessForwarding(
   return { problems: [...problems, ...(ofClass.length > 0 ? ofClass : [useless(type.name, undefined)])], warnings: [] };
 }
 
-function kindOf(method: object): (typeof calledWithoutRoute)[number] | undefined {
-  return calledWithoutRoute.find(([metadata]) => Reflect.hasMetadata(metadata, method));
+/** Finds uses of `@LeaderOnly` on methods that other packages call without running guards. */
+export function uselessLeaderOnly(type: { readonly name: string }, methods: ReadonlyMap<string, object>): string[] {
+  return [...methods].flatMap(([name, method]) => {
+    const isGuarded = [type, method].some((target) => Reflect.hasMetadata(leaderOnlyMetadata, target));
+    const [, what, instead] = kindOf(method, calledWithoutGuards) ?? [];
+    if (!isGuarded || what === undefined) return [];
+    return `@LeaderOnly on ${type.name}.${name} would have no effect: it guards requests and messages, and this is ${what}; ${instead}`;
+  });
+}
+
+function kindOf(method: object, kinds = calledWithoutRoute): (typeof calledWithoutRoute)[number] | undefined {
+  return kinds.find(([metadata]) => Reflect.hasMetadata(metadata, method));
 }
 
 function useless(where: string, kind: (typeof calledWithoutRoute)[number] | undefined): string {
