@@ -17,6 +17,7 @@ import { PostgresLog } from '../../engines/postgres/postgres-log.js';
 import type { JobRequest } from '../core/job-request.js';
 import { encodeInboxRecord } from '../requests/inbox-record.js';
 import { InboxQueue } from '../requests/inbox-queue.js';
+import { RequestInbox } from '../requests/request-inbox.js';
 import { RequestResults } from '../requests/request-results.js';
 import { JobScheduler } from '../scheduling/job-scheduler.js';
 
@@ -171,6 +172,25 @@ const reminders = (count: number, job = 'mail'): JobRequest[] =>
       await until('the run', () => runs.includes('ada'), 120_000);
       expect(await jobs.unschedule('mail', 'reminder-5999')).toBe(true);
       expect(await valueOf(admin, `SELECT count(*) FROM ${inbox}`)).toBeGreaterThan(4000);
+    });
+
+    it('shows concurrent callers their own schedules before the backlog is applied, with few queries', async () => {
+      const { jobs, admin } = await startWithInbox(await newDatabase());
+      const { next } = InboxQueue.prototype;
+      spyOn(InboxQueue.prototype, 'next' as never).mockImplementation(function (this: InboxQueue) {
+        const take = next.call(this);
+        if (take?.requests.some(({ id }) => id?.startsWith('ada')) !== false) return take;
+        return void this.failed({ ...take, settled: new Set() });
+      });
+      await commit(admin, reminders(3000));
+      const ids = Array.from({ length: 50 }, (_, count) => `ada-${count}`);
+      await Promise.all(ids.map((id) => jobs.schedule('mail', { id, at: nextWeek })));
+      const [waits, rounds] = [spyOn(RequestInbox.prototype, 'clearWay' as never), { count: 0 }];
+
+      await until('the histories', () => (rounds.count++, Promise.all(ids.map((id) => jobs.history('mail', { id })))));
+
+      expect(waits.mock.calls.length).toBeLessThanOrEqual(12 * rounds.count);
+      expect(await valueOf(admin, `SELECT count(*) FROM ${inbox}`)).toBeGreaterThan(2000);
     });
 
     it('does not start a run whose unschedule is the last row', async () => {

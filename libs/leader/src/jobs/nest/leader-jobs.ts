@@ -18,6 +18,9 @@ import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
 import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
 import { type ScheduleOptions, instantOf, newZoneProblem, parseScheduleOptions } from './schedule-options.js';
 
+/** How often `history` waits for a busy leader before it reports a schedule as unknown. */
+const unknownScheduleWaitsMax = 6;
+
 /** Selects the group of a job. */
 export interface JobGroupOptions {
   /** The name of the job's group. It is required only if several groups have a job with the same name. */
@@ -66,7 +69,7 @@ export interface RunOptions extends JobTargetOptions {
  *
  * On PostgreSQL, `schedule` usually resolves as soon as it is stored. It waits for the leader's result only if the run
  * may have started, or a limit is near. A read then waits for the leader to apply such calls, for up to 0.5 s, or 1.5 s
- * behind a pooler.
+ * behind a pooler. `history` waits six times as long before it reports a schedule as unknown.
  *
  * Until a leader applies a stored request, `list` and `history` do not show it. If the leader then rejects it, the
  * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait,
@@ -130,10 +133,12 @@ export class LeaderJobs {
     if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1))
       throw new InvalidJobRequestError(`The limit must be a positive integer, got ${inspect(limit)}`);
     const groups = this.groupsCalled(group);
-    await catchUp(groups);
-    const rows = groupWith(name, groups).jobs.lists.history({ job: name, id }, limit);
-    if (rows === undefined) throw new UnknownJobError(name, { id });
-    return rows;
+    for (let waits = 1; ; waits++) {
+      const isSettled = await catchUp(groups);
+      const rows = groupWith(name, groups).jobs.lists.history({ job: name, id }, limit);
+      if (rows !== undefined) return rows;
+      if (isSettled || waits === unknownScheduleWaitsMax) throw new UnknownJobError(name, { id });
+    }
   }
 
   /**
@@ -375,9 +380,11 @@ function started(groups: readonly HostedGroup[]): Promise<unknown> {
   return Promise.all(groups.map(({ backgroundStart }) => backgroundStart));
 }
 
-async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
+/** Resolves to false if a leader has not applied the earlier calls in time. */
+async function catchUp(groups: readonly HostedGroup[]): Promise<boolean> {
   await started(groups);
-  await Promise.allSettled(groups.map(({ jobs }) => jobs.settle()));
+  const results = await Promise.all(groups.map(({ jobs }) => jobs.settle().catch(() => true)));
+  return !results.includes(false);
 }
 
 /** Whether this process's copy of the jobs would reject the request, perhaps only because it is out of date. */

@@ -42,6 +42,8 @@ export class InboxQueue {
   /** The name of each row's record, by position. */
   private readonly names = new Map<number, string>();
   private readonly urgent = new RoundRobinQueue();
+  /** These go ahead of the rows of transactions, which can be many. */
+  private readonly plain = new RoundRobinQueue();
   private readonly all = new RoundRobinQueue();
   private cursor: InboxCursor | undefined;
   /** The positions of the rows that have been found but not fetched, oldest read first. */
@@ -118,7 +120,7 @@ export class InboxQueue {
     const settled = new Set<string>();
     let bytes = 0;
     const hasRoom = (): boolean => chosen.length < takenRowsMax && bytes < takenBytesMax;
-    for (let name; hasRoom() && (name = this.urgent.next() ?? this.all.next()) !== undefined;) {
+    for (let name; hasRoom() && (name = this.urgent.next() ?? this.plain.next() ?? this.all.next()) !== undefined;) {
       const rows = this.rows.get(name) as WaitingRow[];
       const before = chosen.length;
       for (const row of rows.values().filter(hasRoom)) {
@@ -127,8 +129,7 @@ export class InboxQueue {
       }
       if (chosen.length - before < rows.length) break;
       settled.add(name);
-      this.urgent.delete(name);
-      this.all.delete(name);
+      this.dequeue(name);
     }
     if (chosen.length === 0) return undefined;
     const [positions, requests] = [chosen.map(({ position }) => position), chosen.map(({ request }) => request)];
@@ -149,16 +150,21 @@ export class InboxQueue {
   private add(rows: readonly InboxRow[]): void {
     const now = this.ports.epochMs();
     for (const row of rows.filter(({ position }) => this.unread.delete(position))) {
-      const { position, request, calledAt } = decodeInboxRow(row);
+      const { position, request, calledAt, isPlain } = decodeInboxRow(row);
       const name = recordName(request);
       const storedAt = Math.max(calledAt, this.committedAfter);
       this.rows.getOrInsert(name, []).push({ position, request: { ...request, storedAt }, bytes: row.record.length });
       this.names.set(position, name);
       this.all.add(name, 0);
+      if (isPlain) this.plain.add(name, 0);
       // The request has not been validated yet.
       const schedule = request.kind === 'schedule' ? request.schedule : undefined;
       if (schedule?.kind === 'once' && schedule.at <= now + urgentMs) this.urgent.add(name, 0);
     }
+  }
+
+  private dequeue(name: string): void {
+    for (const queue of [this.urgent, this.plain, this.all]) queue.delete(name);
   }
 
   /** Returns the names of the rows' records. */
@@ -170,8 +176,7 @@ export class InboxQueue {
       this.rows.set(name, rows);
       if (rows.length > 0) continue;
       this.rows.delete(name);
-      this.urgent.delete(name);
-      this.all.delete(name);
+      this.dequeue(name);
     }
     return names;
   }

@@ -11,16 +11,18 @@ export interface InboxRequest {
   readonly request: JobRequest;
   /** When the call was made, by the caller's wall clock. */
   readonly calledAt: number;
+  /** Whether the call had no `transaction`, so that its caller may expect the next read to show it. */
+  readonly isPlain: boolean;
 }
 
-export function encodeInboxRecord(request: JobRequest, calledAt: number): Uint8Array {
+export function encodeInboxRecord(request: JobRequest, calledAt: number, { isPlain = false } = {}): Uint8Array {
   const caller = { ...request.caller, isInTransaction: true };
-  return Buffer.from(JSON.stringify({ calledAt, request: { ...request, caller } }));
+  return Buffer.from(JSON.stringify({ calledAt, isPlain: isPlain || undefined, request: { ...request, caller } }));
 }
 
 export function decodeInboxRow({ position, record }: InboxRow): InboxRequest {
-  const { request, calledAt } = parseJsonFields(Buffer.from(record).toString());
-  return { position, request: requestIn(request), calledAt: Number(calledAt) || 0 };
+  const { request, calledAt, isPlain } = parseJsonFields(Buffer.from(record).toString());
+  return { position, request: requestIn(request), calledAt: Number(calledAt) || 0, isPlain: isPlain === true };
 }
 
 /** Returns a text that occurs in every record whose order relative to this request matters. */

@@ -23,8 +23,8 @@ export interface RequestChannel {
   /** Why this process may send no request, however long it waits. */
   readonly refusal?: Error | undefined;
   deliver(requests: readonly JobRequest[], deadline: number, hints: DeliveryHints): Promise<readonly Delivery[]>;
-  /** Waits briefly until this process has applied the requests that were stored before the call. Never rejects. */
-  settle?(): Promise<void>;
+  /** Waits briefly until this process has applied the requests that were stored before the call. False if time ran out. */
+  settle?(): Promise<boolean>;
   /** Returns the records of these requests' jobs as they will be after every request that was delivered earlier. */
   expectedJobs(deadline: number, requests: readonly JobRequest[]): Promise<ExpectedJobs>;
   /** Queries a log index that covers every write that was acknowledged before the call. */

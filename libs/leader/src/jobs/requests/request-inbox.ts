@@ -124,7 +124,7 @@ export class RequestInbox {
     if (isBehind()) await Promise.allSettled([this.confirm()]);
     if (isBehind()) return false;
     const [now, batch] = [clock.epochMs(), ++this.batches];
-    const records = requests.map((request) => encodeInboxRecord(request, now));
+    const records = requests.map((request) => encodeInboxRecord(request, now, { isPlain: true }));
     for (let isInDoubt = false; ; await sleep(clock, pauseMsMax / 2)) {
       try {
         await inbox.insert(batch, records);

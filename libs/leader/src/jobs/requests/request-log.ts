@@ -23,7 +23,7 @@ import { RequestForecast } from './request-forecast.js';
 import { type InboxBatch, RequestInbox } from './request-inbox.js';
 import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
-import { type Clock, settledBy, sleep } from '../../primitives/clock.js';
+import { type Clock, sleep, within } from '../../primitives/clock.js';
 
 /** The maximum number of stored job requests that no leader has applied yet. */
 export const backlogRequestsMax = 20_000;
@@ -36,6 +36,8 @@ const retryMsMax = 50;
 const slowReadMs = 100;
 /** How long a read waits for the leader to apply earlier calls. Behind a pooler, the leader must first poll. */
 const settleMs = { direct: 500, pooled: 1500 };
+/** The part of that time that is reserved for reading what the leader has applied. */
+const catchUpMs = 100;
 
 interface StoredRecord {
   /** The number of requests in all batches up to and including the slot `seen`. */
@@ -72,6 +74,8 @@ export class RequestLog implements RequestChannel, RequestSource {
   private isFailing = false;
   private isClosed = false;
   private isSlow = false;
+  private settling: Promise<unknown> = Promise.resolve();
+  private nextSettling: Promise<boolean> | undefined;
 
   constructor(
     { replica, ledger, warn }: RequestChannelPorts,
@@ -157,17 +161,25 @@ export class RequestLog implements RequestChannel, RequestSource {
     return this.server.refusal;
   }
 
-  async settle(): Promise<void> {
+  /** Concurrent reads share one wait, because its queries use the connection that the leader needs to take the rows. */
+  async settle(): Promise<boolean> {
     const { inbox, ledger, clock } = this;
-    if (inbox === undefined || !ledger.coverage?.takesInbox || !ledger.hasHandler) return;
-    const deadline = clock.now() + (inbox.isPooled ? settleMs.pooled : settleMs.direct);
-    const applied = this.log.useConcurrently(async (log) => {
-      await inbox.clearWay(log, { readBy: deadline });
+    if (inbox === undefined || !ledger.coverage?.takesInbox || !ledger.hasHandler) return true;
+    const waitMs = inbox.isPooled ? settleMs.pooled : settleMs.direct;
+    const awaitApplied = async (log: SharedLog): Promise<boolean> => {
+      const deadline = clock.now() + waitMs;
+      await inbox.clearWay(log, { readBy: deadline - catchUpMs });
       // The rows were taken by the leader, or moved into the log.
       const [tail] = await Promise.all([endOf(log), this.catchUp(deadline)]);
       await this.results.untilApplied({ log: logIdOf(tail), slot: tail.slot }, deadline);
+      return clock.now() < deadline - catchUpMs;
+    };
+    this.settling = this.nextSettling ??= this.settling.then(() => {
+      this.nextSettling = undefined;
+      // A longer wait would not help if the server fails.
+      return this.log.useConcurrently(awaitApplied).catch(() => true);
     });
-    await settledBy(clock, deadline, applied);
+    return within(clock, clock.now() + waitMs, this.nextSettling, () => false);
   }
 
   async expectedJobs(deadline: number, requests: readonly JobRequest[]): Promise<ExpectedJobs> {
