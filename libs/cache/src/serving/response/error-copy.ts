@@ -1,9 +1,10 @@
 import { types } from 'node:util';
 
 import { copierIfPossible } from './copy.js';
-import { hasPrivateState } from './hidden-state.js';
+import { hasPrivateState, isRoot } from './hidden-state.js';
 
-type Copier = () => unknown;
+/** What cannot be copied as a whole is taken apart down to this depth. */
+const depthMax = 8;
 
 const originals = new WeakMap<object, unknown>();
 
@@ -14,41 +15,46 @@ export function originalOf(error: unknown): unknown {
 
 /**
  * Records the present state of a thrown value, and returns a function that makes copies with its class. They share only
- * what cannot be copied, such as a socket or the `cause`. Returns undefined if the value has private state.
+ * what cannot be copied, such as a socket. Returns undefined if the value has private state.
  */
-export function errorCopierOf(error: unknown): Copier | undefined {
+export function errorCopierOf(error: unknown): (() => unknown) | undefined {
   if (typeof error !== 'object' || error === null) return () => error;
-  const copier =
-    copierIfPossible(error) ?? partialCopierOf(error, (held) => copierIfPossible(held) ?? bodyCopierOf(held));
-  if (copier === undefined) return undefined;
+  if (isPrivate(error) && copierIfPossible(error) === undefined) return undefined;
+  const recorded = partialCopyOf(error, 0, new Map());
   return () => {
-    const copy = copier() as object;
+    const copy = partialCopyOf(recorded, 0, new Map()) as object;
     originals.set(copy, error);
     return copy;
   };
 }
 
-/** A filter writes to the body of an exception, even if a part of that body cannot be copied. */
-function bodyCopierOf(body: unknown): Copier | undefined {
-  const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(body) ?? body) === null;
-  return isPlain ? partialCopierOf(body as object, copierIfPossible) : undefined;
+/** A filter writes to the body or the cause of an exception, even if a part of that cannot be copied. */
+function partialCopyOf(value: unknown, depth: number, copies: Map<object, object>): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (copies.has(value)) return copies.get(value);
+  const copier = copierIfPossible(value);
+  if (copier !== undefined) return copier();
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  const isError = types.isNativeError(value) || prototype === DOMException.prototype;
+  const isData = isError || Array.isArray(value) || prototype === null || isRoot(prototype);
+  if ((depth > 0 && !isData) || depth === depthMax || isPrivate(value)) return value;
+  const copy = Object.setPrototypeOf(emptyLike(value), prototype) as object;
+  copies.set(value, copy);
+  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(value);
+  // V8's accessor would return the stack of the copy.
+  if (isError) properties['stack'] = { value: (value as Error).stack, writable: true, configurable: true };
+  for (const each of Object.values(properties))
+    if ('value' in each) each.value = partialCopyOf(each.value, depth + 1, copies);
+  return Object.defineProperties(copy, properties);
 }
 
-function partialCopierOf(value: object, copierOf: (held: unknown) => Copier | undefined): Copier | undefined {
+function emptyLike(value: object): object {
+  if (value instanceof DOMException) return new DOMException(value.message, value.name);
+  return types.isNativeError(value) ? new Error() : Array.isArray(value) ? [] : {};
+}
+
+/** The constructor of a `DOMException` restores its private state. */
+function isPrivate(value: object): boolean {
   const prototype = Object.getPrototypeOf(value) as object | null;
-  const isDomException = prototype === DOMException.prototype;
-  if (!isDomException && hasPrivateState(prototype ?? {})) return undefined;
-  const { name, message, stack } = value as Error;
-  const isError = types.isNativeError(value);
-  const descriptors: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(value);
-  // V8's accessor would return the stack of the copy.
-  if (isError) descriptors['stack'] = { value: stack, writable: true, configurable: true };
-  const copiers = Object.entries(descriptors).map(([key, { value: held }]) => [key, copierOf(held)] as const);
-  return () => {
-    const own = { ...descriptors };
-    for (const [key, copier] of copiers)
-      if (copier !== undefined && 'value' in (own[key] ?? {})) own[key] = { ...own[key], value: copier() };
-    const copy = isDomException ? new DOMException(message, name) : isError ? new Error() : {};
-    return Object.defineProperties(Object.setPrototypeOf(copy, prototype), own);
-  };
+  return prototype !== null && prototype !== DOMException.prototype && hasPrivateState(prototype);
 }

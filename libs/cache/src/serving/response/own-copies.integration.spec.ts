@@ -139,6 +139,23 @@ describe('the callers of wrap that share a failed load', () => {
     expect(new Set(errors.flatMap((error) => [error, error['response']])).size).toBe(6);
   });
 
+  it.each<[string, (cause: Error) => unknown, (held: never) => unknown]>([
+    ['an error', (cause) => cause, (cause) => cause],
+    ['the cause of a cause', (cause) => new Error('No toy.', { cause }), ({ cause }) => cause],
+    ['one of several errors', (cause) => new AggregateError([cause]), ({ errors }) => errors[0]],
+    ['an error that refers to itself', (cause) => Object.assign(cause, { cause }), ({ cause }) => cause],
+  ])('each receive their own cause, with the same socket, if it is %s', async (_, wrap, unwrap) => {
+    const socket = new EventEmitter();
+    const create = () => new Error('Failed.', { cause: wrap(Object.assign(new TypeError('Down.'), { socket })) });
+
+    const causes = (await fail(create)).errors.map(({ cause }) => unwrap(cause as never) as Record<string, unknown>);
+
+    expect(new Set(causes).size).toBe(3);
+    expect(causes.map((cause) => [String(cause), cause['socket'] === socket])).toEqual(
+      Array(3).fill(['TypeError: Down.', true]),
+    );
+  });
+
   it('each run their own load if the error has private fields', async () => {
     const { errors } = await fail(() => new SupplierError());
 
