@@ -246,6 +246,32 @@ describe.each(adapters)("an async store that a route's method fetches, on %s", (
     });
   });
 
+  describe.each<[string, (address: string) => object]>([
+    ['an object as the key of a Map', (address) => new Map([[{ address }, 1]])],
+    ['a number as the key of a Map', (address) => new Map([[address === 'ann' ? 4711 : 4712, 1]])],
+    ['the key of a nested Map', (address) => ({ seen: new Map([[address, 1]]) })],
+    ['a nested key that is no identifier', (address) => ({ seen: { [`${address}@example.com`]: 1 } })],
+  ])('with data in %s', (_, dataOf) => {
+    const storage = new AsyncLocalStorage<{ data?: object }>();
+
+    it('separates the callers by that key', async () => {
+      const steps = [entering(storage, (caller) => ({ data: dataOf(caller) }))];
+      const { visit } = await start({ controllers: [route(steps, () => typeof storage.getStore())] });
+
+      expect(await visit()).toBe('object object! object object! object!');
+    });
+
+    it('keeps that key out of the warning about a change', async () => {
+      const method = () => void Object.assign(storage.getStore() ?? {}, { data: dataOf('ann') });
+      const { visit, warnings } = await start({ controllers: [route([entering(storage, () => ({}))], method)] });
+
+      await visit('ann');
+
+      expect(warnings).toEqual([expect.stringContaining('"AsyncLocalStorage.data"')]);
+      expect(warnings[0]).not.toMatch(/ann\b|4711/);
+    });
+  });
+
   describe("with the request's ID", () => {
     const storage = new AsyncLocalStorage<{ call: { tenant: string; id: number } }>();
     const steps = [entering(storage, (tenant) => ({ call: { tenant, id: ++ids } }))];

@@ -19,6 +19,7 @@ export function logDecision(runtime: CacheRuntime, key: CacheKey, minimum: Versi
   logger.debug(`${JSON.stringify(listedKeyOf(key))} ${wouldServe}: ${because}`);
 }
 
+/** Leaves out the query, which may contain a secret. */
 export function logBypass(runtime: CacheRuntime, request: IncomingRequest, because: string): void {
-  if (runtime.config.logDecisions) logger.debug(`${request.method} ${request.url} bypass: ${because}`);
+  if (runtime.config.logDecisions) logger.debug(`${request.method} ${request.url.split('?')[0]} bypass: ${because}`);
 }

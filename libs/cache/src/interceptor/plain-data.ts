@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
 
@@ -12,6 +13,7 @@ export type PlainData = ReadonlyMap<string, string>;
 /** A deeper or wider object is one value, whose parts have no names. */
 const depthMax = 4;
 const partsMax = 100;
+const identifier = /^[A-Za-z_$][\w$]*$/;
 
 const skippedClasses = new WeakSet<object>();
 
@@ -56,7 +58,10 @@ export function dataOf(root: string, data: unknown): PlainData {
     if (text !== undefined) found.set(name, (found.get(name) ?? '') + text);
     for (const [key, part] of isSplit ? parts : [])
       if (part !== undefined && !isSymbolOfCls(key) && !isTokenClaim(key, part))
-        inspectProvider(() => add(`${name}.${nameOf(key)}`, part, depth + 1, isInInstance || isInstance), undefined);
+        inspectProvider(
+          () => add(`${name}.${nameOf(key, value, depth)}`, part, depth + 1, isInInstance || isInstance),
+          undefined,
+        );
   };
   if (data !== undefined) inspectProvider(() => add(root, data, 0, false), undefined);
   return found;
@@ -82,9 +87,14 @@ function kindOf(value: unknown, isInstance: boolean): string {
   return String(isInstance && typeof type === 'function' ? numberOf(type) : valueOf(type, 'name'));
 }
 
-function nameOf(key: unknown): string {
+/** Names appear in the log, so a key that is probably data, such as an address in a nested map, is hashed. */
+function nameOf(key: unknown, holder: unknown, depth: number): string {
   if (typeof key === 'function') return key.name;
-  return isObject(key) ? (textOf([key]) ?? 'object') : String(key);
+  const isName =
+    typeof key === 'string' &&
+    (depth < 2 || Array.isArray(holder) || (!(holder instanceof Map) && identifier.test(key)));
+  if (isName || typeof key === 'symbol') return String(key);
+  return `#${hash('sha256', textOf([key]) ?? '', 'base64url').slice(0, 22)}`;
 }
 
 /** Whether the object has no class at all, like a parsed query. */
