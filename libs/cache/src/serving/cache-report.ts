@@ -74,7 +74,7 @@ export interface CacheStats {
 
 /**
  * The result of {@link CoherentCache.explain}: how a request for a key would be served now, and why. Creating it does
- * not change the cache or the eviction order.
+ * not change the cache or the eviction order. For a private route, it describes the request of a user without an entry.
  */
 export interface CacheExplanation {
   readonly key: CacheKey;

@@ -54,7 +54,7 @@ function entryToExplain(state: CoherentCacheState<Payload>, key: CacheKey): Cach
  */
 function cachedVariantOf({ values, absences, heldVariants }: CoherentCacheState<Payload>, key: CacheKey) {
   for (const slots of [values, absences])
-    for (const variant of variantsOf(heldVariants, key)) if (slots.peek(variant) !== undefined) return variant;
+    for (const variant of variantsOf(heldVariants, key)) if (slots.peek(variant)?.scope === 'shared') return variant;
   return undefined;
 }
 
@@ -90,7 +90,9 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
 }
 
 /** Explains why a key is not cached. An invalidation leaves a minimum version in `floors`; an eviction does not. */
-function whyNotCached({ floors }: CoherentCacheState<Payload>, key: CacheKey): string {
+function whyNotCached({ floors, heldVariants }: CoherentCacheState<Payload>, key: CacheKey): string {
+  if (!isVariant(key) && variantsOf(heldVariants, key).length > 0)
+    return 'Only private entries are cached, which are not described. A request is a hit if its user has a fresh one.';
   for (const about of keysCovering(key)) {
     const floor = floors.byKey.get(targetOf(about));
     if (floor !== undefined)

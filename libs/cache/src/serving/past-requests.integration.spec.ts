@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { All, Controller, Get, UseInterceptors } from '@nestjs/common';
+import { All, Controller, Get, Param, UseInterceptors } from '@nestjs/common';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { startFastify } from '../../test/fastify-application.js';
@@ -185,8 +185,8 @@ class ToysController {
     scope: 'private',
     user: (request) => request.headers['x-user']?.toString(),
   })
-  mine() {
-    return versioned({ data: 'mine' }, version);
+  mine(@Param('name') name: string) {
+    return name === 'gone' ? absent(version) : versioned({ data: 'mine' }, version);
   }
 }
 
@@ -226,6 +226,15 @@ describe('the request history in CoherentCache.explain(), for HTTP requests', ()
     await send('/mine/tux');
 
     expect(counts('mine/tux')).toEqual({ 'not-held': 2, fresh: 1, user: 1 });
+  });
+
+  it.each(['tux', 'gone'])('says that users have entries for mine/%s, and describes none of them', async (name) => {
+    await send(`/mine/${name}`, { 'x-user': 'ann' });
+    const cached = cache.explain(`mine/${name}`);
+    cache.invalidate(`mine/${name}`);
+
+    expect(cached).toMatchObject({ scope: undefined, because: expect.stringContaining('private entries') });
+    expect(cache.explain(`mine/${name}`).because).toContain('Nothing is cached');
   });
 
   it('does not record a request without a valid key', async () => {
