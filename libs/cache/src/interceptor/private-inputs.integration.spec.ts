@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
 import {
   createParamDecorator,
+  Headers,
   Inject,
   Req,
   Res,
@@ -103,6 +104,13 @@ describe.each(adapters)('a private route whose user switches the organisation, o
     ['declares its inputs', { parameters: [Req()] }, { inputs: () => [] }],
   ])('shares the entry of the ID if the method %s', async (_, parts, options) => {
     expect(await visit(asUser, parts, options)).toEqual(['acme acme! acme!']);
+  });
+
+  it.each<[string, CachedOptions, Parameters<typeof oneRoute>[2]]>([
+    ['the ID', { user: ({ user }) => user.organisation }, { parameters: [Req()] }],
+    ['an argument', {}, { parameters: [Req(), Headers('authorization')] }],
+  ])('still has an entry for each value of %s if it declares its inputs', async (_, options, parts) => {
+    expect(await visit(asUser, parts, { inputs: () => [], ...options })).toEqual(['acme globex acme!']);
   });
 
   it.each<[CachedOptions, unknown[]]>([
