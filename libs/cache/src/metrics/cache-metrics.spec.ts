@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 
 import { createTestingCache } from '../testing/coherent-cache-testing.module.js';
-import { createPublisherCounters, PublisherMetrics } from '../publishing/publisher-metrics.js';
+import { PublisherCounters, PublisherMetrics } from '../publishing/publisher-metrics.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { CacheMetrics } from './cache-metrics.js';
 
@@ -46,7 +46,7 @@ describe('metrics of the cache', () => {
 
   it("report how long the data owner's writes waited for caches to acknowledge invalidations", async () => {
     const registry = new Registry();
-    const counters = createPublisherCounters(registry);
+    const counters = new PublisherCounters(registry);
     new PublisherMetrics(registry, counters, () => ({ subscribers: 1, mutationsWaiting: 2 }));
 
     counters.observeWait({ waitedMs: 4, stalledMs: 0 });

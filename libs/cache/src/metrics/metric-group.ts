@@ -55,22 +55,13 @@ function createMetric(
   common: { name: string; help: string; labelNames: string[]; registers: Registry[] },
   sources: Set<Source>,
 ): void {
-  const samples = () => [...sources].flatMap((source) => source());
-  if (!common.name.endsWith('_total')) {
-    new Gauge({
-      ...common,
-      collect() {
-        this.reset();
-        for (const { labels, value } of samples()) this.set(labels, value);
-      },
-    });
-    return;
-  }
-  new Counter({
+  new (common.name.endsWith('_total') ? Counter : Gauge)({
     ...common,
-    collect() {
+    collect(this: Counter | Gauge) {
       this.reset();
-      for (const { labels, value } of samples()) this.inc(labels, value);
+      for (const { labels, value } of [...sources].flatMap((source) => source()))
+        if (this instanceof Gauge) this.set(labels, value);
+        else this.inc(labels, value);
     },
   });
 }

@@ -5,7 +5,7 @@ import { PoolCaller } from '../calls/pool-caller.js';
 import { systemScheduler } from '../calls/scheduler.js';
 import { CachePublisher, type PublisherParts } from './cache-publisher.js';
 import { parsePublisherOptions } from './parse-publisher-options.js';
-import { createPublisherCounters, PublisherMetrics } from './publisher-metrics.js';
+import { PublisherCounters, PublisherMetrics } from './publisher-metrics.js';
 import type { CachePublisherOptions, PublisherConfig } from './publisher-options.js';
 import { SubscriberCalls } from './subscriber-calls.js';
 import { PUBLISHER_CONFIG, SubscribersController } from './subscribers.controller.js';
@@ -78,7 +78,7 @@ function createParts(config: PublisherConfig): PublisherParts {
     config,
     scheduler: systemScheduler,
     calls: new SubscriberCalls(openCaller, deliveryTimeoutMs),
-    counters: createPublisherCounters(metrics),
+    counters: new PublisherCounters(metrics),
   };
 }
 

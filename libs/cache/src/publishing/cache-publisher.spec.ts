@@ -7,7 +7,7 @@ import { createGate } from '../testing/gate.js';
 import { ManualScheduler, settled } from '../testing/manual-scheduler.js';
 import { CachePublisher } from './cache-publisher.js';
 import { parsePublisherOptions } from './parse-publisher-options.js';
-import { createPublisherCounters } from './publisher-metrics.js';
+import { PublisherCounters } from './publisher-metrics.js';
 import type { CachePublisherOptions } from './publisher-options.js';
 import { SubscriberCalls } from './subscriber-calls.js';
 
@@ -25,7 +25,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
   };
   const createPublisher = (options: Partial<CachePublisherOptions> = {}, connect: () => HttpCaller = noSubscribers) => {
     const config = parsePublisherOptions({ auth: 'none', metrics: false, ...options });
-    const counters = createPublisherCounters(false);
+    const counters = new PublisherCounters(false);
     const calls = new SubscriberCalls(() => {
       opens += 1;
       return connect();

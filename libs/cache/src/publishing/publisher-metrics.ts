@@ -3,41 +3,33 @@ import { Histogram, register as defaultRegistry, type Registry } from 'prom-clie
 import { MetricGroup } from '../metrics/metric-group.js';
 import { warnOfDefaultRegistry } from '../integrations/metrics-registry.js';
 
-export interface PublisherCounters {
-  acknowledged: number;
-  retries: number;
-  voided: number;
-  renewalsRefused: number;
+const waitHistogram = 'cache_publisher_ack_wait_seconds';
+
+export class PublisherCounters {
+  acknowledged = 0;
+  retries = 0;
+  voided = 0;
+  renewalsRefused = 0;
   /**
    * The longest wait for acknowledgements since the process started, in ms. `runningWaitMsMax` is the same, but
    * excludes time in which this process was stalled.
    */
-  waitMsMax: number;
-  runningWaitMsMax: number;
+  waitMsMax = 0;
+  runningWaitMsMax = 0;
   /** The total time in ms that writes waited for acknowledgements, excluding stalls of this process. */
-  runningWaitMsTotal: number;
-  observeWait(wait: { readonly waitedMs: number; readonly stalledMs: number }): void;
-}
+  runningWaitMsTotal = 0;
+  private readonly histogram: Histogram | undefined;
 
-const waitHistogram = 'cache_publisher_ack_wait_seconds';
+  constructor(metrics: Registry | false = defaultRegistry) {
+    this.histogram = metrics === false ? undefined : waitHistogramOf(metrics);
+  }
 
-export function createPublisherCounters(metrics: Registry | false | undefined): PublisherCounters {
-  const histogram = metrics === false ? undefined : waitHistogramOf(metrics ?? defaultRegistry);
-  return {
-    acknowledged: 0,
-    retries: 0,
-    voided: 0,
-    renewalsRefused: 0,
-    waitMsMax: 0,
-    runningWaitMsMax: 0,
-    runningWaitMsTotal: 0,
-    observeWait({ waitedMs, stalledMs }) {
-      histogram?.observe(waitedMs / 1000);
-      this.waitMsMax = Math.max(this.waitMsMax, waitedMs);
-      this.runningWaitMsMax = Math.max(this.runningWaitMsMax, waitedMs - stalledMs);
-      this.runningWaitMsTotal += waitedMs - stalledMs;
-    },
-  };
+  observeWait({ waitedMs, stalledMs }: { readonly waitedMs: number; readonly stalledMs: number }): void {
+    this.histogram?.observe(waitedMs / 1000);
+    this.waitMsMax = Math.max(this.waitMsMax, waitedMs);
+    this.runningWaitMsMax = Math.max(this.runningWaitMsMax, waitedMs - stalledMs);
+    this.runningWaitMsTotal += waitedMs - stalledMs;
+  }
 }
 
 function waitHistogramOf(registry: Registry): Histogram {

@@ -5,7 +5,7 @@ import { Subject } from 'rxjs';
 import type { Scheduler } from '../calls/scheduler.js';
 import { createCache, type CoherentCacheState } from '../core/cache-state.js';
 import { CacheAdvice } from './cache-advice.js';
-import { zeroCounters, type CacheCounters } from './cache-counters.js';
+import { CacheCounters } from './cache-counters.js';
 import type { CacheSettings } from './cache-settings.js';
 import { InvalidationTally } from './invalidation-tally.js';
 import type { Payload } from './response/payload.js';
@@ -48,7 +48,7 @@ export function createStore<Config extends CacheSettings>(config: Config, schedu
     config,
     scheduler,
     state,
-    counters: zeroCounters(),
+    counters: new CacheCounters(),
     invalidations: new InvalidationTally(),
     advice: new CacheAdvice(),
     epochAhead: new Subject(),

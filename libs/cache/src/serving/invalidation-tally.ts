@@ -19,24 +19,18 @@ export const invalidationOutcomes = [
 export type InvalidationOutcome = (typeof invalidationOutcomes)[number];
 
 export class InvalidationTally {
+  /** The number of invalidations that came from the service that owns the data, which excludes manual ones. */
+  ofTheOwner = 0;
   private readonly counts = new Map<string, number>();
 
   add(source: InvalidationSource, outcome: InvalidationOutcome): void {
     const name = `${source} ${outcome}`;
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+    if (source !== 'manual') this.ofTheOwner += 1;
   }
 
   of(source: InvalidationSource, outcome: InvalidationOutcome): number {
     return this.counts.get(`${source} ${outcome}`) ?? 0;
-  }
-
-  /** The number of invalidations that came from the service that owns the data, which excludes manual ones. */
-  get ofTheOwner(): number {
-    const sources = invalidationSources.filter((source) => source !== 'manual');
-    return sources.reduce(
-      (sum, source) => invalidationOutcomes.reduce((partial, outcome) => partial + this.of(source, outcome), sum),
-      0,
-    );
   }
 }
 

@@ -9,7 +9,7 @@ import { chooseMode } from '../module/choose-mode.js';
 import { CacheProblem } from '../problem/problem.js';
 import { CachePublisher } from '../publishing/cache-publisher.js';
 import { parsePublisherOptions } from '../publishing/parse-publisher-options.js';
-import { createPublisherCounters } from '../publishing/publisher-metrics.js';
+import { PublisherCounters } from '../publishing/publisher-metrics.js';
 import type { CachePublisherOptions } from '../publishing/publisher-options.js';
 import { SubscriberCalls } from '../publishing/subscriber-calls.js';
 import { SubscribersController } from '../publishing/subscribers.controller.js';
@@ -49,7 +49,7 @@ export function createPublisherInMemory(
     config,
     scheduler: ports.scheduler,
     calls,
-    counters: createPublisherCounters(false),
+    counters: new PublisherCounters(false),
   });
   const controller = new SubscribersController(publisher, config);
   const endpoint: Endpoint = (call) =>
