@@ -108,7 +108,6 @@ export function serve<V>(
   if (isOutdated(cache, key, arrival)) return loadAlone(cache, key, now, because);
 
   const ticket = issueTicket(cache, { key, now, attempt: 1, shared: true, since: arrival?.since });
-  cache.flights.set(key, ticket);
   const lateJoinPrevented = [...(cache.detachedFlights.get(key) ?? [])].some(({ isOverdue }) => isOverdue !== true);
   return { kind: 'load', ticket, because, lateJoinPrevented };
 }
@@ -151,9 +150,7 @@ function revalidate<V>(
   if (cache.flights.has(key) || !leaseInForce(cache.lease, now) || cache.fillsInFlight >= cache.limits.fillsInFlightMax)
     return undefined;
   if (isOutdated(cache, key, arrival)) return undefined;
-  const ticket = issueTicket(cache, { key, now, attempt: 1, shared: true, since: arrival?.since });
-  cache.flights.set(key, ticket);
-  return ticket;
+  return issueTicket(cache, { key, now, attempt: 1, shared: true, since: arrival?.since });
 }
 
 /** Returns the entry that may be served after a load has failed, if there is one, and marks it as used. */
@@ -460,7 +457,6 @@ function repeatLoad<V>(cache: CoherentCacheState<V>, previous: FillTicket, now: 
   const { key, since } = previous;
   const shared = leaseInForce(cache.lease, now) && !(since !== undefined && keyChangedSince(cache.changes, since, key));
   const ticket = issueTicket(cache, { key, now, attempt: previous.attempt + 1, shared, since });
-  if (shared) cache.flights.set(ticket.key, ticket);
   return { kind: 'repeat', ticket, role: 'runs' } as const;
 }
 
@@ -490,19 +486,20 @@ function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: Lo
 
 const noGroups: readonly CacheKey[] = Object.freeze([]);
 
+/** Counts a new load, and lets later requests join it if it is shared. */
 function issueTicket<V>(
   cache: CoherentCacheState<V>,
   load: { key: CacheKey; now: number; attempt: number; shared: boolean; since?: number | undefined },
 ): FillTicket {
-  cache.fillsInFlight += 1;
-  cache.lastTicketId += 1;
-  const target = baseTargetOf(load.key);
-  if (target !== load.key) cache.hasVariants = true;
-  const session = sessionOf(cache.lease);
-  const floorAtStart = floorOf(cache.floors, load.key);
   const { key, now: startedAt, attempt, shared, since } = load;
-  return {
-    id: cache.lastTicketId,
+  cache.fillsInFlight += 1;
+  const id = ++cache.lastTicketId;
+  const target = baseTargetOf(key);
+  if (target !== key) cache.hasVariants = true;
+  const session = sessionOf(cache.lease);
+  const floorAtStart = floorOf(cache.floors, key);
+  const ticket: FillTicket = {
+    id,
     key,
     target,
     session,
@@ -513,6 +510,8 @@ function issueTicket<V>(
     since,
     fate: 'live',
   };
+  if (shared) cache.flights.set(key, ticket);
+  return ticket;
 }
 
 function settleTicket<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {

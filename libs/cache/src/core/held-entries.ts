@@ -1,6 +1,5 @@
 import { collectionOf, wholeCollection, type CacheKey } from './cache-key.js';
 import { heldUnder, slotsOf, type CoherentCacheState, type Entry } from './cache-state.js';
-import { addVariant, removeVariant } from './held-variants.js';
 import { recordChange } from './key-history.js';
 import { baseTargetOf, targetOf } from './key-spelling.js';
 
@@ -44,7 +43,6 @@ export function removeEach<V>(cache: CoherentCacheState<V>, keys: Iterable<Cache
     if (entry === undefined) continue;
     count += 1;
     slotsOf(cache, entry).delete(key);
-    removeVariant(cache.heldVariants, key);
     cache.bytes[entry.scope] -= entry.bytes ?? 0;
     forEachTarget(cache, key, entry, (index, target) => {
       const indexed = index.get(target);
@@ -106,15 +104,11 @@ function victimFor<V>({ bytes, values, privates }: CoherentCacheState<V>, newcom
 type Index = Map<CacheKey, Set<CacheKey>>;
 
 function index<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): void {
-  addVariant(cache.heldVariants, key);
   cache.bytes[entry.scope] += entry.bytes ?? 0;
-  forEachTarget(cache, key, entry, (keys, target) =>
-    keys.set(target, (keys.get(target) ?? new Set<CacheKey>()).add(key)),
-  );
+  forEachTarget(cache, key, entry, (keys, target) => keys.getOrInsertComputed(target, () => new Set()).add(key));
 }
 
 function unindex<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): void {
-  removeVariant(cache.heldVariants, key);
   cache.bytes[entry.scope] -= entry.bytes ?? 0;
   forEachTarget(cache, key, entry, (keys, target) => {
     const members = keys.get(target);
@@ -124,11 +118,13 @@ function unindex<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>
 
 /** Visits the targets whose invalidation removes the entry, other than its own key, each with its index. */
 function forEachTarget<V>(
-  { members, dependents }: CoherentCacheState<V>,
+  { heldVariants, members, dependents }: CoherentCacheState<V>,
   key: CacheKey,
   { groups, sources }: Entry<V>,
   visit: (keys: Index, target: CacheKey) => void,
 ): void {
+  const base = baseTargetOf(key);
+  if (base !== key) visit(heldVariants, base);
   visit(members, wholeCollection(collectionOf(key)));
   for (const group of groups) visit(members, targetOf(group));
   for (const source of sources?.keys() ?? []) {

@@ -8,17 +8,6 @@ import { listedKeyOf } from './stored-key.js';
  */
 export type HeldVariants = Map<CacheKey, Set<CacheKey>>;
 
-export function addVariant(held: HeldVariants, key: CacheKey): void {
-  const base = baseTargetOf(key);
-  if (base !== key) held.set(base, (held.get(base) ?? new Set<CacheKey>()).add(key));
-}
-
-export function removeVariant(held: HeldVariants, key: CacheKey): void {
-  const base = baseTargetOf(key);
-  const variants = held.get(base);
-  if (variants?.delete(key) === true && variants.size === 0) held.delete(base);
-}
-
 /** Returns the cached variants of exactly this spelling of a key, and those that are listed under it. */
 export function variantsOf(held: HeldVariants, key: CacheKey): readonly CacheKey[] {
   return [...(held.get(baseTargetOf(key)) ?? [])].filter(

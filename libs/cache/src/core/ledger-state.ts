@@ -107,13 +107,11 @@ export function openLedger(
   };
 }
 
-export function oldestOutstanding(session: SubscribedSession): number | undefined {
-  let oldest: number | undefined;
-  for (const { sent, queued } of session.pending.values()) {
-    for (const since of [sent?.since, queued?.since]) {
-      if (since !== undefined && (oldest === undefined || since < oldest)) oldest = since;
-    }
-  }
+/** Returns the time at which the oldest unacknowledged invalidation was announced, or `Infinity`. */
+export function oldestOutstanding(session: SubscribedSession): number {
+  let oldest = Infinity;
+  for (const { sent, queued } of session.pending.values())
+    oldest = Math.min(oldest, sent?.since ?? Infinity, queued?.since ?? Infinity);
   return oldest;
 }
 

@@ -95,7 +95,12 @@ export function heartbeat(ledger: SubscriberLedger, beat: Heartbeat, now: number
   if (beat.grant !== session.grant) return { kind: 'void' };
   for (const { key, sequence } of beat.acknowledged) acknowledge(ledger, { session: beat.session, key, sequence });
   const leaseMs = renew(ledger, session, now);
-  return { kind: 'known', leaseMs, sequence: ledger.sequence, invalidations: outstandingOf(session) };
+  return {
+    kind: 'known',
+    leaseMs,
+    sequence: ledger.sequence,
+    invalidations: outstandingOf(session, invalidationsPerResponseMax),
+  };
 }
 
 /** Removes a subscriber whose cache is empty and will stay empty. Writes no longer wait for it. */
@@ -274,16 +279,14 @@ function nextDelivery(ledger: SubscriberLedger, pending: PendingKey): Delivery |
 }
 
 /**
- * Returns a cache's unacknowledged invalidations, oldest first and at most `invalidationsPerResponseMax`. The rest are
- * delivered by a later heartbeat response or by their own HTTP DELETE requests.
+ * Returns a cache's unacknowledged invalidations, oldest first and at most `countMax`. The rest are delivered by a later
+ * heartbeat response or by their own HTTP DELETE requests.
  */
-export function outstandingOf(session: SubscribedSession): readonly PendingInvalidation[] {
-  const outstanding: PendingInvalidation[] = [];
-  for (const { key, sent, queued } of session.pending.values()) {
-    if (outstanding.length === invalidationsPerResponseMax) break;
-    outstanding.push({ key, sequence: Math.max(sent?.sequence ?? 0, queued?.sequence ?? 0) });
-  }
-  return outstanding;
+export function outstandingOf(session: SubscribedSession, countMax: number): readonly PendingInvalidation[] {
+  return Array.from(session.pending.values().take(countMax), ({ key, sent, queued }) => ({
+    key,
+    sequence: Math.max(sent?.sequence ?? 0, queued?.sequence ?? 0),
+  }));
 }
 
 /** Renews the lease, unless the subscriber is behind. Returns the granted duration, or 0 if the lease was not renewed. */
@@ -292,7 +295,7 @@ function renew(ledger: SubscriberLedger, session: SubscribedSession, now: number
   // Stop renewing once an invalidation is unacknowledged for over `renewGuardMs`. Otherwise a subscriber could block
   // mutations forever if its heartbeats arrive but its invalidations or acknowledgements are lost.
   const oldest = oldestOutstanding(session);
-  if (oldest !== undefined && now - oldest > ledger.limits.renewGuardMs) return 0;
+  if (now - oldest > ledger.limits.renewGuardMs) return 0;
   session.leaseEndsAt = now + ledger.limits.leaseMs;
   return ledger.limits.leaseMs;
 }

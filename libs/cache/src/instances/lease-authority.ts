@@ -9,6 +9,7 @@ import {
   announce,
   heartbeat,
   nextLedgerDeadline,
+  outstandingOf,
   subscribe,
   takeDeliveries,
   takeReleased,
@@ -191,8 +192,5 @@ export class LeaseAuthority {
  * total from the old cached price, and keep that stale total after the price is invalidated.
  */
 function allPendingOf(session: SubscribedSession | undefined): readonly PendingInvalidation[] {
-  return [...(session?.pending.values() ?? [])].map((pending) => ({
-    key: pending.key,
-    sequence: Math.max(pending.sent?.sequence ?? 0, pending.queued?.sequence ?? 0),
-  }));
+  return session === undefined ? [] : outstandingOf(session, Infinity);
 }

@@ -1,20 +1,6 @@
 import { invariant } from '../invariant.js';
+import { append, Link, Slot, unlink } from './ring.js';
 import type { Evicted, Slots } from './slots.js';
-
-/** A link of a ring. The ring starts at a link without an entry, whose `newer` is the least recently used entry. */
-class Link {
-  older: Link = this;
-  newer: Link = this;
-}
-
-class Slot<K, V> extends Link {
-  constructor(
-    readonly key: K,
-    readonly value: V,
-  ) {
-    super();
-  }
-}
 
 /**
  * A fixed-capacity container that evicts the least recently used entry. It is the cache's default {@link Slots}, and
@@ -89,21 +75,8 @@ export class LruSlots<K, V> implements Slots<K, V> {
   }
 }
 
-function append(ring: Link, link: Link): void {
-  link.older = ring.older;
-  link.newer = ring;
-  link.older.newer = link;
-  ring.older = link;
-}
-
 function remove<K, V>(slots: Map<K, Slot<K, V>>, key: K): boolean {
   const slot = slots.get(key);
   if (slot !== undefined) unlink(slot);
   return slots.delete(key);
-}
-
-/** The link keeps its own pointers, so that an iteration can continue from it. */
-function unlink({ older, newer }: Link): void {
-  older.newer = newer;
-  newer.older = older;
 }

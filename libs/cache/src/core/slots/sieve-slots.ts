@@ -1,17 +1,10 @@
 import { invariant } from '../invariant.js';
+import { append, Link, Slot, unlink } from './ring.js';
 import type { Evicted, Slots } from './slots.js';
 
-/**
- * A node of the doubly linked queue. `older` points towards the oldest entry, and `newer` towards the end at which
- * entries are inserted.
- */
-interface QueueNode<K, V> {
-  readonly key: K;
-  value: V;
+class Place<K, V> extends Slot<K, V> {
   /** True if the entry has been used since the eviction pointer (`hand`) last passed it. */
-  used: boolean;
-  older: QueueNode<K, V> | undefined;
-  newer: QueueNode<K, V> | undefined;
+  used = false;
 }
 
 /**
@@ -26,11 +19,10 @@ interface QueueNode<K, V> {
  * 2024.
  */
 export class SieveSlots<K, V> implements Slots<K, V> {
-  private readonly places = new Map<K, QueueNode<K, V>>();
-  private oldest: QueueNode<K, V> | undefined;
-  private newest: QueueNode<K, V> | undefined;
-  /** The next candidate for eviction. If it is undefined, the search starts at the oldest entry. */
-  private hand: QueueNode<K, V> | undefined;
+  private readonly places = new Map<K, Place<K, V>>();
+  private readonly ring = new Link();
+  /** The next candidate for eviction. If it is the start of the ring, the search starts at the oldest entry. */
+  private hand = this.ring;
 
   /** @param capacity - The maximum number of entries. With 0, nothing is stored. */
   constructor(readonly capacity: number) {
@@ -65,25 +57,23 @@ export class SieveSlots<K, V> implements Slots<K, V> {
       return undefined;
     }
     const evicted = this.places.size === this.capacity ? this.evictOne() : undefined;
-    const place: QueueNode<K, V> = { key, value, used: false, older: this.newest, newer: undefined };
-    if (this.newest === undefined) this.oldest = place;
-    else this.newest.newer = place;
-    this.newest = place;
+    const place = new Place(key, value);
+    append(this.ring, place);
     this.places.set(key, place);
     return evicted;
   }
 
   delete(key: K): boolean {
     const place = this.places.get(key);
-    if (place !== undefined) this.remove(place);
-    return place !== undefined;
+    if (place === undefined) return false;
+    if (this.hand === place) this.hand = place.newer;
+    unlink(place);
+    return this.places.delete(key);
   }
 
   clear(): void {
     this.places.clear();
-    this.oldest = undefined;
-    this.newest = undefined;
-    this.hand = undefined;
+    this.hand = this.ring.older = this.ring.newer = this.ring;
   }
 
   /**
@@ -93,24 +83,15 @@ export class SieveSlots<K, V> implements Slots<K, V> {
     for (const [key, { value }] of this.places) yield [key, value];
   }
 
-  private evictOne(): Evicted<K, V> | undefined {
-    let candidate = this.hand ?? this.oldest;
-    while (candidate?.used === true) {
-      candidate.used = false;
-      candidate = candidate.newer ?? this.oldest;
+  private evictOne(): Evicted<K, V> {
+    for (; ; this.hand = this.hand.newer) {
+      if (this.hand === this.ring) continue;
+      const place = this.hand as Place<K, V>;
+      if (!place.used) break;
+      place.used = false;
     }
-    if (candidate === undefined) return undefined;
-    this.hand = candidate;
-    this.remove(candidate);
-    return { key: candidate.key, value: candidate.value };
-  }
-
-  private remove(place: QueueNode<K, V>): void {
-    if (this.hand === place) this.hand = place.newer;
-    if (place.older === undefined) this.oldest = place.newer;
-    else place.older.newer = place.newer;
-    if (place.newer === undefined) this.newest = place.older;
-    else place.newer.older = place.older;
-    this.places.delete(place.key);
+    const { key, value } = this.hand as Place<K, V>;
+    this.delete(key);
+    return { key, value };
   }
 }
