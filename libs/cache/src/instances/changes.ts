@@ -2,10 +2,10 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheStore } from '../serving/cache-store.js';
+import { dropKey } from '../serving/drop-key.js';
 import type { ChangeCounts } from '../serving/other-instances.js';
 import { ChangeRefusedError, ChangeUnacknowledgedError, WriteLimitError } from './change-errors.js';
 import type { ChangeReports, Failure } from './change-reports.js';
-import { dropKey } from './drop-key.js';
 import { bounded, type OpenChange } from './messages.js';
 
 /** The maximum number of keys in an instance's unfinished writes. Every heartbeat to the leader lists them all. */

@@ -9,8 +9,8 @@ import {
 import { formatSession } from '../core/session.js';
 import { ownVersion } from '../modes/own-data.js';
 import type { CacheStore } from '../serving/cache-store.js';
+import { dropKey } from '../serving/drop-key.js';
 import { sourceOf } from '../serving/invalidation-tally.js';
-import { dropKey } from './drop-key.js';
 import { waitForCommits } from './early-invalidations.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
 import { heartbeatMs, type OpenChange, type Registration } from './messages.js';

@@ -9,7 +9,7 @@ import type { CacheExplanation } from '../serving/cache-report.js';
 import { outsideScopes } from '../serving/call-context.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { hasValidCapability } from './capability.js';
-import { invalidationHeaders, parseInvalidation } from './invalidation-request.js';
+import { invalidationHeaders, parseInvalidation, type InvalidationRequest } from './invalidation-request.js';
 
 export const INVALIDATED_CACHE = Symbol.for('@quorumkit/cache:invalidated-cache');
 
@@ -27,43 +27,13 @@ export class InvalidationController {
     private readonly adapterHost: HttpAdapterHost,
   ) {}
 
-  @Delete(':collection/:name')
+  @Delete([':collection/:name', ':collection'])
   @HttpCode(204)
-  invalidateKey(
+  invalidate(
     @Req() request: IncomingRequest,
     @Res({ passthrough: true }) response: unknown,
   ): Promise<void> | undefined {
-    return this.apply(request, response);
-  }
-
-  @Delete(':collection')
-  @HttpCode(204)
-  invalidateCollection(
-    @Req() request: IncomingRequest,
-    @Res({ passthrough: true }) response: unknown,
-  ): Promise<void> | undefined {
-    return this.apply(request, response);
-  }
-
-  /**
-   * Explains how a request for the key would be served now, and why. With `epoch` and `sequence`, the explanation is
-   * for a client that has seen that version.
-   */
-  @Get('explain/:collection/:name')
-  explain(@Req() request: IncomingRequest): CacheExplanation {
-    this.checkCapability(request);
-    const parsed = parseInvalidation(request);
-    if (!parsed.ok) throw invalidMessage(parsed.problems);
-    const { key, version } = parsed.value;
-    if (isEntryKey(key)) return this.cache.explain(key, version);
-    throw invalidMessage([{ pointer: '/name', detail: 'must name one entry, not a group or a collection' }]);
-  }
-
-  private apply(request: IncomingRequest, response: unknown): Promise<void> | undefined {
-    this.checkCapability(request);
-    const parsed = parseInvalidation(request);
-    if (!parsed.ok) throw invalidMessage(parsed.problems);
-    const { key, version } = parsed.value;
+    const { key, version } = this.accept(request);
     // The sender's write is committed, so the invalidation need not be repeated with the response.
     const applied = outsideScopes(() => this.cache.invalidate(key, version));
     // The sender counts the acknowledgement for this session only.
@@ -74,12 +44,26 @@ export class InvalidationController {
     return this.cache.runtime.mode.acknowledged();
   }
 
-  private checkCapability({ headers }: IncomingRequest): void {
-    if (hasValidCapability(this.cache.runtime, headers[invalidationHeaders.capability])) return;
-    throw new CacheProblem(
-      401,
-      'Unauthorized',
-      'The call does not carry the capability of this cache. Nothing was changed.',
-    );
+  /**
+   * Explains how a request for the key would be served now, and why. With `epoch` and `sequence`, the explanation is
+   * for a client that has seen that version.
+   */
+  @Get('explain/:collection/:name')
+  explain(@Req() request: IncomingRequest): CacheExplanation {
+    const { key, version } = this.accept(request);
+    if (isEntryKey(key)) return this.cache.explain(key, version);
+    throw invalidMessage([{ pointer: '/name', detail: 'must name one entry, not a group or a collection' }]);
+  }
+
+  private accept(request: IncomingRequest): InvalidationRequest {
+    if (!hasValidCapability(this.cache.runtime, request.headers[invalidationHeaders.capability]))
+      throw new CacheProblem(
+        401,
+        'Unauthorized',
+        'The call does not carry the capability of this cache. Nothing was changed.',
+      );
+    const parsed = parseInvalidation(request);
+    if (!parsed.ok) throw invalidMessage(parsed.problems);
+    return parsed.value;
   }
 }

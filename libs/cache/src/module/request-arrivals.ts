@@ -52,7 +52,7 @@ export class RequestArrivals implements OnModuleInit {
     if (!(server instanceof EventEmitter)) return;
     server.prependListener('request', (request: object, response: object) => {
       noteArrival(runtime, request);
-      enterRequest(this.cache, request, response);
+      enterRequest(runtime, request, response);
       runtime.database?.enterRequest(request, response);
     });
   }
@@ -66,7 +66,7 @@ export class RequestArrivals implements OnModuleInit {
       const { database } = runtime;
       const request = nodeRequestOf(given) as IncomingMessage;
       noteArrival(runtime, request);
-      if (database === undefined) return enterRequest(this.cache, request, nodeRequestOf(response), next);
+      if (database === undefined) return enterRequest(runtime, request, nodeRequestOf(response), next);
       database.enterRequest(request, nodeRequestOf(response), () => {
         const poll = this.pollBeforeGuards(database, request);
         if (poll instanceof Promise) void poll.then(() => next(), next);

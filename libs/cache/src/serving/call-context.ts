@@ -107,12 +107,15 @@ export function outsideScopes<T>(work: () => T): T {
   return frames.run(undefined, work);
 }
 
-export function runLoad<T>(scope: LoadScope, load: () => Promise<T>): Promise<T> {
-  return runIn(scope, load);
-}
-
-export function runWrite<T>(scope: WriteScope, write: () => T | Promise<T>): Promise<T> {
-  return runIn(scope, write);
+/** Runs a load or a write with `scope` as the innermost scope, until it has settled. */
+export function runIn<T>(scope: LoadScope | WriteScope, work: () => T | Promise<T>): Promise<T> {
+  return enter(scope, async (end) => {
+    try {
+      return await work();
+    } finally {
+      end();
+    }
+  });
 }
 
 /** Returns the innermost running cache operation (a load, a write, ...) in this async context that passes `test`. */
@@ -139,16 +142,6 @@ export function isInWrite(runtime: object): boolean {
   const isOpen = (scope: Partial<WriteScope>): boolean =>
     scope.runtime === runtime && (scope.response === undefined || scope.keys?.size !== 0);
   return find(isOpen) !== undefined;
-}
-
-function runIn<T>(scope: object, work: () => T | Promise<T>): Promise<T> {
-  return enter(scope, async (end) => {
-    try {
-      return await work();
-    } finally {
-      end();
-    }
-  });
 }
 
 function find(test: (scope: object) => boolean): Frame | undefined {

@@ -1,17 +1,17 @@
 import { Injectable } from '@nestjs/common';
 
 import { baseOf, canonicalKey, isCacheKey, type CacheKey } from '../core/cache-key.js';
-import { flush } from '../core/cache-session.js';
 import type { Entry } from '../core/cache-state.js';
-import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cache.js';
+import { invalidate, type InvalidateOutcome } from '../core/coherent-cache.js';
 import { leaseInForce, remainingMs, sessionOf } from '../core/lease.js';
 import { listedKeyOf, storedKeyOf, type StoredKey } from '../core/stored-key.js';
 import type { Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, enclosingWrite, runWrite } from './call-context.js';
+import { currentLoad, enclosingWrite, runIn } from './call-context.js';
 import { readDirectly } from './direct-read.js';
+import { dropEverywhere } from './drop-key.js';
 import { explain } from './explain.js';
 import { everything } from './group-keys.js';
 import { sourceOf } from './invalidation-tally.js';
@@ -172,16 +172,14 @@ export class CoherentCache {
     for (const key of changed) runtime.advice.written(key);
     const invalidated = new Set(changed);
     const write = (): Promise<T> =>
-      runWrite({ runtime, keys: invalidated }, change).finally(() => {
+      runIn({ runtime, keys: invalidated }, change).finally(() => {
         const outer = enclosingWrite(runtime);
         for (const key of invalidated) outer?.keys.add(key);
       });
     runtime.writesInFlight += 1;
     try {
       return await runtime.mode.mutate(changed, write, () => {
-        for (const key of invalidated)
-          if (key === everything) this.clear();
-          else this.invalidate(key);
+        for (const key of invalidated) dropEverywhere(runtime, key);
       });
     } finally {
       runtime.writesInFlight -= 1;
@@ -238,15 +236,8 @@ export class CoherentCache {
   invalidate(given: string, version?: Version): InvalidateOutcome['applied'] {
     const { state, invalidations, mode } = this.runtime;
     const key = usableKey(given);
-    // The enclosing write may be a transaction that commits later, so the key is invalidated again then.
-    enclosingWrite(this.runtime)?.keys.add(key);
     const changedAt = mode.comparable(version);
-    if (changedAt === undefined) {
-      const applied = forget(state, key) ? 'dropped' : 'unchanged';
-      invalidations.add('manual', applied);
-      mode.dropped(key);
-      return applied;
-    }
+    if (changedAt === undefined) return dropEverywhere(this.runtime, key);
     const { applied } = invalidate(state, key, changedAt);
     invalidations.add(sourceOf(key), applied);
     return applied;
@@ -254,10 +245,7 @@ export class CoherentCache {
 
   /** Removes all entries, and prevents loads in flight from storing their results. */
   clear(): void {
-    flush(this.runtime.state);
-    enclosingWrite(this.runtime)?.keys.add(everything);
-    this.runtime.counters.flushesByHand += 1;
-    this.runtime.mode.dropped(everything);
+    dropEverywhere(this.runtime, everything);
   }
 
   /**

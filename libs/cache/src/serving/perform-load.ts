@@ -5,7 +5,7 @@ import { groupChangedSince } from '../core/recent-changes.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { TrackedLoad } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, LoadScope, runLoad } from './call-context.js';
+import { currentLoad, LoadScope, runIn } from './call-context.js';
 import { groupKeys } from './group-keys.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import { UncopyableError } from './response/copy.js';
@@ -40,7 +40,7 @@ export async function performLoad(
   const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, terms.minimum ?? beforeAnyVersion)), key);
   scope.groups.push(...(terms.groups ?? []));
   started?.(scope);
-  const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
+  const run = (): Promise<Loaded<unknown>> => runIn(scope, () => load(signal));
   const tracking = mode.track(key, terms, run);
   const tracked = tracking && (await tracking);
   const loaded = tracked === undefined ? await run() : tracked.loaded;

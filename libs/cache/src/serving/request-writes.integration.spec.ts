@@ -175,7 +175,7 @@ describe('the second invalidation of a request on one of several instances', () 
     await time.advance(100);
     const response = new ServerResponse({ method: 'POST' } as IncomingMessage);
     const inRequest = await new Promise<ReturnType<typeof AsyncLocalStorage.snapshot>>((resolve) =>
-      enterRequest(writer, response.req, response, () => resolve(AsyncLocalStorage.snapshot())),
+      enterRequest(writer.runtime, response.req, response, () => resolve(AsyncLocalStorage.snapshot())),
     );
     await inRequest(() => writer.mutate('toys/tux', () => undefined));
     const isRemovedBy = async (step: () => unknown): Promise<boolean> => {

@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { CacheKey } from '../core/cache-key.js';
+import type { CacheRuntime } from './cache-runtime.js';
 import { enclosingWrite, enter, enterHere, type WriteScope } from './call-context.js';
-import type { CoherentCache } from './coherent-cache.service.js';
-import { everything } from './group-keys.js';
+import { dropEverywhere } from './drop-key.js';
 import { afterResponse } from './response/after-response.js';
 
 /** How long a request whose client has left still counts as running, if the application never ends its response. */
@@ -14,20 +14,19 @@ const abandonedMsMax = 60_000;
  * commit after the calls that name the keys. The request is the code that `next` runs or, without `next`, the calling
  * code from here on.
  */
-export function enterRequest(cache: CoherentCache, request: object, response: object, next?: () => void): void {
-  const { runtime } = cache;
+export function enterRequest(runtime: CacheRuntime, request: object, response: object, next?: () => void): void {
   const { method } = request as IncomingMessage;
   const isWrite = method !== 'GET' && method !== 'HEAD' && runtime.mode.repeatsInvalidations;
   if (!isWrite || enclosingWrite(runtime)?.response === response) return next?.();
   const scope: WriteScope = { runtime, keys: new Set(), response };
-  const watch = (leave: () => void): void => invalidateOnOutput(cache, scope.keys, response as ServerResponse, leave);
+  const watch = (leave: () => void): void => invalidateOnOutput(runtime, scope.keys, response as ServerResponse, leave);
   if (next === undefined) watch(enterHere(scope));
   else enter(scope, (leave) => (watch(leave), next()));
 }
 
 /** The events of a response come too early if its client has left, and otherwise too late, so this wraps its methods. */
 function invalidateOnOutput(
-  cache: CoherentCache,
+  runtime: CacheRuntime,
   keys: ReadonlySet<CacheKey>,
   response: ServerResponse,
   leave: () => void,
@@ -36,9 +35,7 @@ function invalidateOnOutput(
   let hasEnded = false;
   const invalidate = (): void => {
     writtenCount = keys.size;
-    for (const key of [...keys])
-      if (key === everything) cache.clear();
-      else cache.invalidate(key);
+    for (const key of [...keys]) dropEverywhere(runtime, key);
   };
   precede(response, 'write', () => {
     if (keys.size > writtenCount) invalidate();
@@ -49,7 +46,7 @@ function invalidateOnOutput(
     hasEnded = true;
   });
   afterResponse(response, () => {
-    if (!hasEnded) cache.runtime.scheduler.after(abandonedMsMax, () => (leave(), invalidate()));
+    if (!hasEnded) runtime.scheduler.after(abandonedMsMax, () => (leave(), invalidate()));
   });
 }
 

@@ -84,7 +84,7 @@ export function createSubscriberInMemory(
       httpAdapter: { setHeader: (_response: unknown, name: string, value: string) => void (headers[name] = value) },
     };
     const controller = new InvalidationController(cache, adapter as unknown as HttpAdapterHost);
-    const response = respondWith(204, () => void controller.invalidateKey(requestOf(call, 'cache'), undefined));
+    const response = respondWith(204, () => void controller.invalidate(requestOf(call, 'cache'), undefined));
     return { ...response, headers };
   };
   return { cache, lease: new LeaseRenewer(cache.runtime, ports.owner), endpoint };

@@ -67,7 +67,7 @@ export const instanceMutants = mutantsIn(
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
       rule: 'An invalidation voids the loads in flight, regardless of their versions.',
-      edits: [['drop-key.js', '(store.state, key)', '({ ...store.state, flights: new Map() }, key)']],
+      edits: [['../serving/drop-key.js', '(store.state, key)', '({ ...store.state, flights: new Map() }, key)']],
     },
     {
       name: 'keeps-entries',
