@@ -285,7 +285,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     await frontendTime.advance(0);
     const previous = frontend;
     startFrontend();
-    previous.cache.runtime.onEpochAhead = () => undefined;
+    previous.cache.runtime.epochAhead.complete();
     const sale = owner.sell();
     await settled();
 

@@ -1,3 +1,6 @@
+import type { CallAuthentication } from './call-authenticator.js';
+import { CacheOptionsError } from './options-error.js';
+
 interface Range {
   readonly min: number;
   readonly max: number;
@@ -6,7 +9,7 @@ interface Range {
 
 /** Validates options and collects the problems, so that one error can report all of them. */
 export class OptionChecks {
-  readonly problems: string[] = [];
+  private readonly problems: string[] = [];
 
   integer(name: string, value: unknown, range: Range): number {
     if (value === undefined) return range.fallback;
@@ -51,6 +54,17 @@ export class OptionChecks {
 
   must(condition: boolean, problem: string): void {
     if (!condition) this.problems.push(problem);
+  }
+
+  authentication(auth: CallAuthentication): void {
+    const usable = auth === 'none' || (typeof auth === 'object' && typeof auth?.sign === 'function');
+    this.must(usable, `auth must be a CallAuthenticator or 'none', which disables authentication`);
+  }
+
+  /** Returns the frozen settings, or throws a `CacheOptionsError` with all problems. */
+  result<Settings extends object>(module: string, settings: Settings): Readonly<Settings> {
+    if (this.problems.length > 0) throw new CacheOptionsError(module, this.problems);
+    return Object.freeze(settings);
   }
 }
 

@@ -1,5 +1,4 @@
 import { OptionChecks } from '../calls/option-checks.js';
-import { CacheOptionsError } from '../calls/options-error.js';
 import { leaseMs } from './messages.js';
 
 /** The options of {@link acrossInstances}. All durations are in milliseconds. */
@@ -60,6 +59,5 @@ export function parseInstanceOptions(options: InstanceOptions): InstanceConfig {
     waitMs: check.integer('waitMs', options.waitMs, { min: 3_000, max: 600_000, fallback: 5_000 }),
     changeMs: check.integer('changeMs', options.changeMs, { min: leaseMs, max: 600_000, fallback: 10_000 }),
   };
-  if (check.problems.length > 0) throw new CacheOptionsError('acrossInstances', check.problems);
-  return Object.freeze(config);
+  return check.result('acrossInstances', config);
 }

@@ -1,6 +1,5 @@
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { OptionChecks } from '../calls/option-checks.js';
-import { CacheOptionsError } from '../calls/options-error.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { DatabaseTerms } from '../serving/look-up-terms.js';
 import { cachedMethod } from './cached-method.js';
@@ -250,8 +249,7 @@ function checked(options: CachedOptions, where: string): CachedOptions {
   const ignoreHeaders = check.names('ignoreHeaders', options.ignoreHeaders)?.map((name) => name.toLowerCase());
   const storeHeaders = check.names('storeHeaders', options.storeHeaders)?.map((name) => name.toLowerCase());
   check.must(!storeHeaders?.some((name) => name.includes('*')), 'storeHeaders must list whole names, without *');
-  if (check.problems.length > 0) throw new CacheOptionsError(where, check.problems);
-  return Object.freeze({
+  return check.result(where, {
     ...options,
     ...(vary && { vary: Object.freeze(vary) }),
     ...(ignoreHeaders && { ignoreHeaders: Object.freeze(ignoreHeaders) }),

@@ -228,7 +228,6 @@ export class RouteCall {
       groups: this.groups,
       // A later interceptor may turn any other error into 403 or 404.
       mayHide: route.hasLaterInterceptors ? isHttpFault : isServerFault,
-      ignoresSignal: true,
       // While it waited for a stream, a request would miss the values that it emits.
       joinsNoLoad: route.isStreaming,
       request,

@@ -116,14 +116,14 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     this.lastTurnAt = this.store.scheduler.now();
     try {
       const pauseMs = this.registered === undefined ? await this.register() : await this.beat(this.registered);
-      if (this.failing) this.logger.log(`${this.subscription.origin.url} is reachable again; the cache is in use.`);
+      if (this.failing) this.logger.log(`${this.subscription.origin().url} is reachable again; the cache is in use.`);
       this.failing = false;
       return pauseMs;
     } catch (error) {
       this.store.counters.heartbeatsFailed += 1;
       if (!this.failing && !this.stopping) {
         this.logger.warn(
-          `No lease from ${this.subscription.origin.url}: ${error instanceof Error ? error.message : String(error)} ` +
+          `No lease from ${this.subscription.origin().url}: ${error instanceof Error ? error.message : String(error)} ` +
             'Requests go to the owner once the current lease expires. The cache keeps retrying.',
         );
       }

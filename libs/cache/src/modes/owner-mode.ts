@@ -8,7 +8,7 @@ import type { Loaded } from '../serving/loaded.js';
 import { localMode } from './local-mode.js';
 
 /** Another service owns and versions the data. Its DELETEs arrive in `invalidation/`, and `lease/` renews its lease. */
-export function ownerMode(origin: ServiceAddress): CacheMode {
+export function ownerMode(origin: () => ServiceAddress): CacheMode {
   return {
     ...localMode,
     versionOf,
@@ -16,7 +16,7 @@ export function ownerMode(origin: ServiceAddress): CacheMode {
     hasOtherWriters: true,
     repeatsInvalidations: false,
     assertWritable() {
-      throw new ForeignDataError(origin.receiver);
+      throw new ForeignDataError(origin().receiver);
     },
   };
 }

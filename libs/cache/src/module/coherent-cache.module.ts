@@ -146,9 +146,6 @@ function createLeaseRenewer({ runtime }: CoherentCache): LeaseRenewer | undefine
   const { origin, auth } = subscription;
   return new LeaseRenewer(
     runtime,
-    new MovingCaller(
-      () => origin,
-      ({ url, receiver }) => new PoolCaller({ baseUrl: url, receiver, connections: 2, auth }),
-    ),
+    new MovingCaller(origin, ({ url, receiver }) => new PoolCaller({ baseUrl: url, receiver, connections: 2, auth })),
   );
 }

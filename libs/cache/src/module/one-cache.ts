@@ -34,7 +34,7 @@ export function rejectSecondCache(application: object, { name, subscription }: C
   const of =
     subscription === undefined
       ? `the application's own data (name ${name})`
-      : `${subscription.origin.url} (subscriberId ${subscription.subscriberId})`;
+      : `${subscription.origin().url} (subscriberId ${subscription.subscriberId})`;
   const known = caches.getOrInsert(application, new Set());
   if (known.has(of)) throw new SecondCacheError(of);
   known.add(of);

@@ -1,5 +1,4 @@
 import { OptionChecks } from '../calls/option-checks.js';
-import { CacheOptionsError } from '../calls/options-error.js';
 import type { TableSelection } from './sql/table-selection.js';
 
 /** The options of `followPostgres`. */
@@ -60,8 +59,7 @@ export function parseFollowOptions(connection: unknown, options: FollowPostgresO
     install,
     maxStalenessMs: check.integer('maxStalenessMs', options?.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 }),
   };
-  if (check.problems.length > 0) throw new CacheOptionsError('followPostgres', check.problems);
-  return Object.freeze(settings);
+  return check.result('followPostgres', settings);
 }
 
 /**
@@ -71,9 +69,7 @@ export function parseFollowOptions(connection: unknown, options: FollowPostgresO
  */
 export function parseSelection(options: TableSelection | undefined): TableSelection {
   const check = new OptionChecks();
-  const selection = selectionOf(check, options);
-  if (check.problems.length > 0) throw new CacheOptionsError('installSql', check.problems);
-  return selection;
+  return check.result('installSql', selectionOf(check, options));
 }
 
 function selectionOf(

@@ -25,7 +25,7 @@ import {
 } from '../core/subscriber-ledger.js';
 import { isVersionPart, type Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
-import { planLeases, type LeaseRecord } from './lease-record.js';
+import type { LeaseRecord } from './lease-record.js';
 import {
   PublisherNotOpenError,
   PublisherOverloadedError,
@@ -168,10 +168,13 @@ export class CachePublisher implements OnApplicationShutdown {
     // value, because it must stay stored until all leases from before this call have expired.
     this.cancelShrink();
     const recordedMs = await record.read();
-    const { graceMs, longestMs, shrinks } = planLeases(config.leaseMs, { recordedMs, unrecordedMs });
+    const graceMs = recordedMs ?? unrecordedMs;
+    // If this process crashes within `graceMs`, both its own leases and those from before its start may be valid. The
+    // record therefore stores the longer of the two lease durations until `graceMs` has passed.
+    const longestMs = Math.max(graceMs, config.leaseMs);
     if (longestMs !== recordedMs) await record.write(longestMs);
     this.open(epoch, { graceMs });
-    if (!shrinks || this.isStopped) return;
+    if (longestMs === config.leaseMs || this.isStopped) return;
     this.cancelShrink = scheduler.after(graceMs, () => {
       if (signal?.aborted !== true) void this.shrink(record, longestMs);
     });

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createPublisherInMemory } from '../testing/callers-in-memory.js';
 import { describeLeaseRecord, InMemoryLeaseRecord } from '../testing/describe-lease-record.js';
 import { ManualScheduler, settled } from '../testing/manual-scheduler.js';
-import { planLeases, type LeaseRecord } from './lease-record.js';
+import type { LeaseRecord } from './lease-record.js';
 
 describeLeaseRecord(
   'InMemoryLeaseRecord',
@@ -14,27 +14,20 @@ describeLeaseRecord(
   { describe, it },
 );
 
-describe('planLeases, which computes how long a restarted service waits for the cache leases that it granted earlier to expire', () => {
-  it.each([
-    ['the first run', undefined, 0, { graceMs: 0, longestMs: 2_000, shrinks: false }],
-    ['the first run with a record', undefined, 2_000, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
-    ['a run with the same lease', 2_000, 0, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
-    ['a run with a shorter lease', 10_000, 0, { graceMs: 10_000, longestMs: 10_000, shrinks: true }],
-    ['a run with a longer lease', 500, 0, { graceMs: 500, longestMs: 2_000, shrinks: false }],
-  ])('returns that wait and the lease duration to persist for %s', (_run, recordedMs, unrecordedMs, plan) => {
-    expect(planLeases(2_000, { recordedMs, unrecordedMs })).toEqual(plan);
-  });
-});
-
 describe('a service that grants leases to caches and persists the longest lease duration', () => {
   const noSubscribers = () => {
     throw new Error('there are no subscribers');
   };
 
-  const start = async (record: LeaseRecord, leaseMs: number, epoch: number) => {
+  const start = async (
+    record: LeaseRecord,
+    leaseMs: number,
+    epoch: number,
+    unrecordedMs = epoch === 1 ? 0 : leaseMs,
+  ) => {
     const time = new ManualScheduler();
     const { publisher, endpoint } = createPublisherInMemory({ leaseMs }, { scheduler: time, callerOf: noSubscribers });
-    const opened = publisher.openRecorded(epoch, record, { unrecordedMs: epoch === 1 ? 0 : leaseMs });
+    const opened = publisher.openRecorded(epoch, record, { unrecordedMs });
     const waitOfSale = async () => {
       let waited: number | undefined;
       void publisher
@@ -48,6 +41,25 @@ describe('a service that grants leases to caches and persists the longest lease 
     };
     return { publisher, endpoint, opened, time, waitOfSale };
   };
+
+  it.each([
+    ['the first run', undefined, 0, { waitMs: 0, recordedMs: 2_000 }],
+    ['the first run with a record', undefined, 2_000, { waitMs: 2_000, recordedMs: 2_000 }],
+    ['a run with the same lease', 2_000, 0, { waitMs: 2_000, recordedMs: 2_000 }],
+    ['a run with a shorter lease', 10_000, 0, { waitMs: 10_000, recordedMs: 10_000 }],
+    ['a run with a longer lease', 500, 0, { waitMs: 500, recordedMs: 2_000 }],
+  ])(
+    'waits for earlier leases, and then persists its own duration, in %s',
+    async (_, before, unrecordedMs, expected) => {
+      const record = new InMemoryLeaseRecord();
+      if (before !== undefined) await record.write(before);
+      const { opened, waitOfSale } = await start(record, 2_000, 1, unrecordedMs);
+      await opened;
+
+      expect({ recordedMs: await record.read(), waitMs: await waitOfSale() }).toEqual(expected);
+      expect(await record.read()).toBe(2_000);
+    },
+  );
 
   it('after a restart with shorter leases, completes no write until the old leases expire, and then persists the shorter duration', async () => {
     const record = new InMemoryLeaseRecord();

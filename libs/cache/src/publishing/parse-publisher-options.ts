@@ -1,6 +1,4 @@
 import { OptionChecks } from '../calls/option-checks.js';
-import { CacheOptionsError } from '../calls/options-error.js';
-import { checkAuthentication } from '../calls/check-authentication.js';
 import type { CachePublisherOptions, PublisherConfig } from './publisher-options.js';
 
 /**
@@ -11,7 +9,7 @@ import type { CachePublisherOptions, PublisherConfig } from './publisher-options
 export function parsePublisherOptions(options: CachePublisherOptions): PublisherConfig {
   const check = new OptionChecks();
   const integer = check.integersIn(options);
-  checkAuthentication(check, options.auth);
+  check.authentication(options.auth);
   const leaseMs = integer('leaseMs', { min: 100, max: 600_000, fallback: 2_000 });
   const quarterMs = Math.floor(leaseMs / 4);
   const config: PublisherConfig = {
@@ -34,6 +32,5 @@ export function parsePublisherOptions(options: CachePublisherOptions): Publisher
     `heartbeatMs (${config.heartbeatMs}) must be at most a quarter of leaseMs (${leaseMs}), or the lease can expire after one lost heartbeat`,
   );
   check.must(config.renewGuardMs < leaseMs, `renewGuardMs (${config.renewGuardMs}) must be below leaseMs (${leaseMs})`);
-  if (check.problems.length > 0) throw new CacheOptionsError('CachePublisherModule', check.problems);
-  return Object.freeze(config);
+  return check.result('CachePublisherModule', config);
 }

@@ -1,8 +1,6 @@
 import { AdaptiveTimeout } from '../calls/adaptive-timeout.js';
 import type { HttpCaller } from '../calls/http-caller.js';
-import { timedCall } from '../calls/timed-call.js';
 import type { SubscriberFacts } from '../core/ledger-state.js';
-import { formatSession } from '../core/session.js';
 import type { Delivery } from '../core/subscriber-ledger.js';
 import { invalidationHeaders, invalidationPath } from '../invalidation/invalidation-request.js';
 
@@ -38,10 +36,12 @@ export class SubscriberCalls {
       ...(capability !== undefined && { [invalidationHeaders.capability]: capability }),
     };
     const path = invalidationPath(delivery.key, { epoch, sequence: delivery.sequence });
+    const timeout = this.timeoutOf(delivery.subscriber);
+    const sentAt = this.now();
     try {
-      const response = await timedCall(this.timeoutOf(delivery.subscriber), this.now, (timeoutMs) =>
-        this.callerOf(delivery.subscriber).call({ method: 'DELETE', path, headers, timeoutMs }),
-      );
+      const caller = this.callers.getOrInsertComputed(delivery.session, () => this.openCaller(delivery.subscriber));
+      const response = await caller.call({ method: 'DELETE', path, headers, timeoutMs: timeout.ms });
+      timeout.responded(this.now() - sentAt);
       if (response.status !== 204) {
         const excerpt = response.body.toString('utf8', 0, responseCharactersMax);
         return {
@@ -53,6 +53,8 @@ export class SubscriberCalls {
       if (session === delivery.session) return { kind: 'acknowledged' };
       return { kind: 'other-session', session: typeof session === 'string' ? session : '' };
     } catch (error) {
+      // A quick failure, such as a refused connection, does not lengthen the timeout.
+      timeout.expired(this.now() - sentAt);
       return { kind: 'failed', why: error instanceof Error ? error.message : String(error) };
     }
   }
@@ -67,19 +69,9 @@ export class SubscriberCalls {
   }
 
   private timeoutOf({ id }: SubscriberFacts): AdaptiveTimeout {
-    let timeout = this.timeouts.get(id);
-    if (timeout === undefined) {
+    return this.timeouts.getOrInsertComputed(id, () => {
       if (this.timeouts.size >= timeoutsMax) this.timeouts.clear();
-      timeout = new AdaptiveTimeout({ minMs: this.timeoutMs, maxMs: timeoutGrowthMax * this.timeoutMs });
-      this.timeouts.set(id, timeout);
-    }
-    return timeout;
-  }
-
-  private callerOf(subscriber: SubscriberFacts): HttpCaller {
-    const session = formatSession(subscriber.session);
-    let caller = this.callers.get(session);
-    if (caller === undefined) this.callers.set(session, (caller = this.openCaller(subscriber)));
-    return caller;
+      return new AdaptiveTimeout({ minMs: this.timeoutMs, maxMs: timeoutGrowthMax * this.timeoutMs });
+    });
   }
 }

@@ -29,8 +29,6 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode {
   readonly tracerEntries: Set<string>;
   /** Calls of `mutate` in this process that have not invalidated their keys yet. */
   writesInFlight: number;
-  /** Makes `epochAhead` emit. */
-  onEpochAhead(): void;
 }
 
 export function createRuntime(store: CacheStore<CacheConfig>, chosen: ChosenMode): CacheRuntime {
@@ -40,6 +38,5 @@ export function createRuntime(store: CacheStore<CacheConfig>, chosen: ChosenMode
     firstHost: undefined,
     tracerEntries: new Set<string>(),
     writesInFlight: 0,
-    onEpochAhead: () => store.epochAhead.next(),
   });
 }

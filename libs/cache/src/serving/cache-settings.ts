@@ -51,8 +51,8 @@ export interface CacheSettings {
 /** The settings with which this process subscribes to the invalidations of the service that owns the data. */
 export interface SubscriptionConfig {
   readonly subscriberId: string;
-  /** The current address of the service that owns the data. */
-  readonly origin: ServiceAddress;
+  /** Returns the current address of the service that owns the data. */
+  readonly origin: () => ServiceAddress;
   readonly callbackUrl: () => string;
   readonly auth: CallAuthentication;
   readonly heartbeatMs: number;

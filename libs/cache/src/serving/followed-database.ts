@@ -1,20 +1,12 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
-import type { RetentionOptions } from '../core/coherent-cache.js';
 import type { TrackedLoad } from './cache-mode.js';
 import type { DatabaseExplanation } from './cache-report.js';
 import type { CacheStore } from './cache-store.js';
 import type { Comparison } from './difference.js';
-import type { DatabaseTerms, RouteOptions } from './look-up-terms.js';
+import type { LookUp, RouteOptions } from './look-up-terms.js';
 
-export interface TrackedTerms extends DatabaseTerms {
-  readonly keep?: RetentionOptions | undefined;
-  readonly routeOptions?: RouteOptions | undefined;
-  readonly request?: object | undefined;
-  readonly since?: number | undefined;
-  /** @internal */
-  readonly inputsSince?: number | undefined;
-  readonly route?: string | undefined;
+export interface TrackedTerms extends LookUp {
   /** True if the load may use rows that its caller read at an unknown time, so that its result belongs to that caller. */
   readonly isOutsideRequest?: boolean | undefined;
 }

@@ -41,15 +41,14 @@ export async function loadInTime(
       ? undefined
       : scheduler.after(fillTimeoutMs, () => stop?.(new FillTimeoutError(listedKeyOf(request.key), fillTimeoutMs)));
   void superseded?.then(() => stop?.(new SupersededError()));
-  let loading: Promise<unknown> | undefined;
+  // A route's method receives no signal, which is expensive to create.
+  const loading = performLoad(runtime, request, request.terms.routeOptions === undefined ? abort.signal : neverAborted);
   try {
-    const loaded = performLoad(runtime, request, request.terms.ignoresSignal === true ? neverAborted : abort.signal);
-    loading = loaded;
-    return await Promise.race([loaded, stopped]);
+    return await Promise.race([loading, stopped]);
   } catch (error) {
     if (!(error instanceof UnshareableResponse || error instanceof SupersededError)) counters.loadErrors += 1;
     if (ticket === undefined) throw error;
-    if (abort.signal.aborted && loading !== undefined) abandon(runtime, ticket, loading);
+    if (abort.signal.aborted) abandon(runtime, ticket, loading);
     else failFill(state, ticket);
     throw error;
   } finally {

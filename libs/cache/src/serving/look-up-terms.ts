@@ -34,12 +34,6 @@ export interface LookUp extends DatabaseTerms {
    * passed to the caller.
    */
   readonly mayHide?: ((error: unknown) => boolean) | undefined;
-  /**
-   * True if the load never uses its abort signal, which is expensive to create. Only the interceptor sets this.
-   *
-   * @internal
-   */
-  readonly ignoresSignal?: boolean | undefined;
   /** @internal True if the caller must not wait for another's load. Only the interceptor sets this. */
   readonly joinsNoLoad?: boolean | undefined;
   /** @internal The Node.js request that the load serves. Only the interceptor sets this. */

@@ -1,7 +1,4 @@
-import { checkAuthentication } from '../calls/check-authentication.js';
-import type { ServiceAddress } from '../calls/moving-caller.js';
 import { OptionChecks } from '../calls/option-checks.js';
-import { CacheOptionsError } from '../calls/options-error.js';
 import { evictionPolicies, type EvictionPolicyName } from '../core/slots/eviction.js';
 import type { CacheConfig, CoherentCacheOptions, OwnDataCacheOptions } from './cache-options.js';
 import type { SubscriptionConfig } from './cache-settings.js';
@@ -93,8 +90,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     logDecisions: options.logDecisions ?? false,
     metrics: options.metrics,
   };
-  if (check.problems.length > 0) throw new CacheOptionsError('CoherentCacheModule', check.problems);
-  return Object.freeze(config);
+  return check.result('CoherentCacheModule', config);
 }
 
 function isForSubscriber(options: CoherentCacheOptions | OwnDataCacheOptions): options is CoherentCacheOptions {
@@ -134,36 +130,21 @@ function subscriptionOf(check: OptionChecks, options: CoherentCacheOptions): Sub
   const visible = /^[\x21-\x7e]{1,128}$/;
   const rule = '1 to 128 visible ASCII characters';
   const subscriberId = check.text('subscriberId', options.subscriberId, visible, rule);
-  const { callbackUrl } = options;
-  const origin =
-    typeof options.origin === 'function'
-      ? addressNow(options.origin)
-      : {
-          url: check.httpUrl('origin.url', options.origin?.url),
-          receiver: check.text('origin.receiver', options.origin?.receiver, visible, rule),
-        };
+  const { origin, callbackUrl } = options;
+  const address = typeof origin !== 'function' && {
+    url: check.httpUrl('origin.url', origin?.url),
+    receiver: check.text('origin.receiver', origin?.receiver, visible, rule),
+  };
   if (typeof callbackUrl !== 'function') check.httpUrl('callbackUrl', callbackUrl);
-  checkAuthentication(check, options.auth);
+  check.authentication(options.auth);
   return Object.freeze({
     subscriberId,
-    origin: Object.freeze(origin),
+    origin: address ? () => address : (origin as SubscriptionConfig['origin']),
     callbackUrl: typeof callbackUrl === 'function' ? callbackUrl : () => callbackUrl,
     auth: options.auth,
     heartbeatMs: check.integer('heartbeatMs', options.heartbeatMs, { min: 10, max: 60_000, fallback: 500 }),
     autoStart: options.autoStart ?? true,
   });
-}
-
-/** Returns an address whose properties call `origin` each time they are read. */
-function addressNow(origin: () => ServiceAddress): ServiceAddress {
-  return {
-    get url() {
-      return origin().url;
-    },
-    get receiver() {
-      return origin().receiver;
-    },
-  };
 }
 
 function minimumVersionHeaderOf(

@@ -110,27 +110,21 @@ export class ReadThrough implements Reader {
     const request: ReadRequest = { key, load, terms, round: 1, since, staleJoins: 0 };
     const endRead = outer && beginNestedRead(runtime, key);
     const served = runtime.mode.read(request, this);
-    if (served instanceof Promise) return this.recordOutcomeOf(key, served, endRead);
+    if (!(served instanceof Promise)) return this.record(key, served, endRead);
+    return served.then(
+      (found) => this.record(key, found, endRead),
+      (error: unknown) => {
+        this.note(key, reasonOfError(error));
+        endRead?.(undefined);
+        throw error;
+      },
+    );
+  }
+
+  private record(key: CacheKey, served: Served, endRead: EndRead | undefined): Served {
     this.note(key, reasonOf(served.as));
     endRead?.(served.entry);
     return served;
-  }
-
-  private async recordOutcomeOf(
-    key: CacheKey,
-    pending: Promise<Served>,
-    endRead: EndRead | undefined,
-  ): Promise<Served> {
-    try {
-      const served = await pending;
-      this.note(key, reasonOf(served.as));
-      endRead?.(served.entry);
-      return served;
-    } catch (error) {
-      this.note(key, reasonOfError(error));
-      endRead?.(undefined);
-      throw error;
-    }
   }
 
   private note(key: CacheKey, reason: OutcomeReason): void {
@@ -425,7 +419,7 @@ export class ReadThrough implements Reader {
     if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
     if (decision.isInvalidated) counters.overtaken += 1;
     if (!nonStaleVerdicts.has(decision.verdict)) counters.staleFillsPrevented += 1;
-    if (decision.epochAhead) this.runtime.onEpochAhead();
+    if (decision.epochAhead) this.runtime.epochAhead.next();
     const { entry, verdict, isInvalidated, regressed } = decision;
     // Those who wait for the load that has replaced this one now get a hit.
     const successor = ticket.isOverdue === true && verdict === 'stored' ? state.flights.get(ticket.key) : undefined;
