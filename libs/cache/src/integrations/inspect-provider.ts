@@ -1,6 +1,6 @@
 /**
- * Inspects one of the application's providers, guards or interceptors, and returns `fallback` if that throws. A proxy or
- * a getter may throw outside a request, as in nestjs-cls, and that must not stop the application from starting.
+ * Inspects one of the application's providers or values, and returns `fallback` if that throws. A proxy or a getter may
+ * throw, as those of nestjs-cls do outside a request, and that must fail neither the startup nor a request.
  */
 export function inspectProvider<T>(inspect: () => T, fallback: T): T {
   try {

@@ -5,13 +5,14 @@ import type { Approval, Entry } from '../core/cache-state.js';
 import { floorOf } from '../core/floors.js';
 import { addGroups } from '../core/held-entries.js';
 import { groupChangedSince } from '../core/recent-changes.js';
+import { inspectProvider } from '../integrations/inspect-provider.js';
 import { arrivalOf } from '../serving/arrival.js';
 import { currentLoad } from '../serving/call-context.js';
 import { groupKeys, groupsPerEntryMax } from '../serving/group-keys.js';
 import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom, Versioned } from '../serving/loaded.js';
 import { inheritExpiry, inheritSources } from '../serving/nested-reads.js';
-import { copyOf, UncopyableError } from '../serving/response/copy.js';
+import { copyOf } from '../serving/response/copy.js';
 import { originalOf } from '../serving/response/error-copy.js';
 import { BufferedStream, bufferStream, isReadOnce, isStreamedBody } from '../serving/response/streamed-body.js';
 import { UnshareableResponse, type UnshareableReason } from '../serving/response/unshareable-response.js';
@@ -159,7 +160,9 @@ export class RouteLoad {
   private prepareCall(): readonly unknown[] {
     const next = this.unused ?? this.parameters;
     if (this.unused !== undefined) this.changes.undo();
-    this.unused = next.map((each) => (isPartOfRequest(this.call.context, each) ? each : copyIfPossible(each)));
+    this.unused = next.map((each) =>
+      isPartOfRequest(this.call.context, each) ? each : inspectProvider(() => copyOf(each), each),
+    );
     return next;
   }
 
@@ -204,15 +207,6 @@ export class RouteLoad {
     if (isOutdated || entry.groups.length + groups.length > groupsPerEntryMax) return 'unapproved';
     addGroups(state, this.key, entry, groups);
     return undefined;
-  }
-}
-
-function copyIfPossible(value: unknown): unknown {
-  try {
-    return copyOf(value);
-  } catch (error) {
-    if (error instanceof UncopyableError) return value;
-    throw error;
   }
 }
 

@@ -60,8 +60,7 @@ export class RouteSurvey {
 
   /** Returns the application's one survey. */
   static of(this: void, modules: ModulesContainer, application: ApplicationConfig): RouteSurvey {
-    if (!surveys.has(application)) surveys.set(application, new RouteSurvey(modules, application));
-    return surveys.get(application) as RouteSurvey;
+    return surveys.getOrInsertComputed(application, () => new RouteSurvey(modules, application));
   }
 
   methods(): readonly ControllerMethod[] {

@@ -90,9 +90,7 @@ export class MissCauses {
   }
 
   private sampleOf(route: object): Sample {
-    let sample = this.samples.get(route);
-    if (sample === undefined) this.samples.set(route, (sample = new Sample()));
-    return sample;
+    return this.samples.getOrInsertComputed(route, () => new Sample());
   }
 
   private count(route: object): MissCause | undefined {

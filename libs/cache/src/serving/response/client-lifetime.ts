@@ -17,8 +17,6 @@ export function learnLifetime(route: object, headers: Readonly<Record<string, un
  * Whether the application lets clients reuse the response for some time. The cache then adds no `Age`, because clients
  * subtract it from that time (RFC 9111 §4.2), although an entry that no write has invalidated is still current.
  */
-export function hasLifetime(route: object | undefined, cacheControl: string): boolean {
-  return (
-    (cacheControl !== 'no-cache' && maxAge.test(cacheControl)) || (route !== undefined && routesWithLifetime.has(route))
-  );
+export function hasLifetime(route: object, cacheControl: string): boolean {
+  return (cacheControl !== 'no-cache' && maxAge.test(cacheControl)) || routesWithLifetime.has(route);
 }

@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { isDeepStrictEqual, types } from 'node:util';
 
+import { inspectProvider } from '../../integrations/inspect-provider.js';
 import { hasSameObjectId, isMongooseDocument, isObjectIdPrototype } from '../../integrations/mongoose.js';
 import { findConstants } from './constants.js';
 import { hasHiddenState, hasPrivateState, isBuiltInBase, isRoot } from './hidden-state.js';
@@ -76,11 +77,7 @@ export function measuredCopyOf(value: unknown): { copy: unknown; bytes: number; 
 
 /** Returns the `again` of `measuredCopyOf`, or undefined if the value cannot be copied or one of its getters throws. */
 export function copierIfPossible(value: unknown): (() => unknown) | undefined {
-  try {
-    return measuredCopyOf(value).again;
-  } catch {
-    return undefined;
-  }
+  return inspectProvider(() => measuredCopyOf(value).again, undefined);
 }
 
 /**
