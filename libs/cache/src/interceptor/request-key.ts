@@ -8,6 +8,7 @@ import { sessionOf } from '../integrations/deferred-cookies.js';
 import { keyForLanguage } from '../integrations/nestjs-i18n.js';
 import { arrivedUrlOf } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { routeBypasses } from '../serving/past-requests.js';
 import { argumentValuesMax, digestOf, digestOfArguments, isTokenClaim, textOf } from './argument-digest.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { withoutHeaders, type RequestHeaders } from './header-key.js';
@@ -38,17 +39,9 @@ const unkeyable = `has a function, private state, a cycle or more than ${argumen
 
 /** A description of each reason to bypass the cache, for the messages of the `logDecisions` option. */
 export const bypassReasons = {
-  method: 'only GET and HEAD are served from the cache.',
-  'request-body': 'the request has a body.',
-  authorization: 'the request carries Authorization and the route is neither public nor private.',
-  cookie: 'the request carries Cookie and the route is neither public nor private, and does not vary by Cookie.',
-  authenticated: 'the request has a user and the route is neither public nor private.',
-  user: 'the route is private and its user function did not identify a user.',
-  name: 'the route has no valid cache key for this request.',
-  inputs: 'the method can use the request, the response or a request-scoped provider.',
-  arguments: `an argument, the user or the session ${unkeyable}.`,
-  decorator: 'a decorator above @Cached wraps a method that is not known to be asynchronous.',
-  paused: 'the route had so few hits that caching it cost more than it saved.',
+  ...routeBypasses,
+  name: 'The route has no valid cache key for this request.',
+  decorator: 'A decorator above @Cached wraps a method that is not known to be asynchronous.',
 } as const;
 
 interface FoundKey {

@@ -1,6 +1,6 @@
 import { isVariant, type CacheKey } from '../core/cache-key.js';
-import { forecast, type Forecast } from '../core/cache-session.js';
-import { heldUnder, type CoherentCacheState, type Entry } from '../core/cache-state.js';
+import { forecast } from '../core/cache-session.js';
+import { heldUnder, type CoherentCacheState } from '../core/cache-state.js';
 import { variantsOf } from '../core/held-variants.js';
 import { targetOf } from '../core/key-spelling.js';
 import { remainingMs } from '../core/lease.js';
@@ -25,8 +25,7 @@ export function explain(
 ): CacheExplanation {
   const now = scheduler.now();
   const held = heldUnder(state, about);
-  const prediction = forecast(state, about, now, minimum);
-  const explanation: Prospect = {
+  const facts: Omit<Prospect, 'because'> = {
     key,
     held: held?.kind ?? 'nothing',
     version: held?.version,
@@ -35,10 +34,12 @@ export function explain(
     ageMs: held === undefined ? undefined : now - held.readAt,
     freshForMs: held === undefined ? undefined : Math.max(0, held.freshUntil - now),
     leaseRemainingMs: remainingMs(state.lease, now),
-    ...prediction,
-    because: reason(state, { key, held, prediction, minimum }),
+    ...forecast(state, about, now, minimum),
   };
-  return { ...mode.explain(explanation, held), pastRequests: past.of(key, now) };
+  return {
+    ...mode.explain({ ...facts, because: reason(state, facts, minimum) }, held),
+    pastRequests: past.of(key, now),
+  };
 }
 
 function entryToExplain(state: CoherentCacheState<Payload>, key: CacheKey): CacheKey {
@@ -58,16 +59,9 @@ function cachedVariantOf({ values, absences, heldVariants }: CoherentCacheState<
   return undefined;
 }
 
-interface ExplanationFacts {
-  readonly key: CacheKey;
-  readonly held: Entry<Payload> | undefined;
-  readonly prediction: Forecast;
-  readonly minimum: Version | undefined;
-}
-
-function reason(state: CoherentCacheState<Payload>, { key, held, prediction, minimum }: ExplanationFacts): string {
-  const { wouldServe, floor } = prediction;
-  const version = held === undefined ? '' : formatVersion(held.version);
+function reason(state: CoherentCacheState<Payload>, facts: Omit<Prospect, 'because'>, minimum?: Version): string {
+  const { key, version: heldVersion, wouldServe, floor } = facts;
+  const version = heldVersion === undefined ? '' : formatVersion(heldVersion);
   switch (wouldServe) {
     case 'hit':
       return `The entry of version ${version} is fresh and the lease is valid.`;
@@ -78,9 +72,9 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
     case 'join':
       return 'A load is in flight, and the key has not been invalidated since that load started.';
     case 'load':
-      if (held === undefined)
+      if (heldVersion === undefined)
         return `${whyNotCached(state, key)} The loaded value will be cached if it is not older than ${formatVersion(floor)}.`;
-      if (minimum !== undefined && !meetsMinimum(held.version, minimum)) {
+      if (minimum !== undefined && !meetsMinimum(heldVersion, minimum)) {
         return `The entry of version ${version} is older than version ${formatVersion(minimum)}, which the request has seen, so it will be reloaded.`;
       }
       return `The entry of version ${version} has expired and will be reloaded.`;

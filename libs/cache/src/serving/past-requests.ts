@@ -4,57 +4,51 @@ import { unreachable } from '../core/invariant.js';
 import { LruSlots } from '../core/slots/lru-slots.js';
 import type { ServedAs } from './served-as.js';
 
-/** The possible outcomes of a request, each with its explanation. */
-const outcomeReasons = {
-  fresh: { outcome: 'hit', because: 'The entry was fresh and the lease was valid.' },
-  absent: { outcome: 'hit', because: 'The cache had recorded that the owner has no value for this key.' },
-  stale: { outcome: 'hit', because: 'The entry had expired, and was served while it was reloaded.' },
-  'stale-on-error': { outcome: 'hit', because: 'The load failed, so the expired entry was served.' },
-  'not-held': { outcome: 'miss', because: 'Nothing was cached.' },
-  outlived: { outcome: 'miss', because: 'The cached entry had expired.' },
-  'below-minimum': {
-    outcome: 'miss',
-    because: 'The cached entry was older than the version that the request had seen.',
-  },
-  joined: {
-    outcome: 'miss',
-    because: 'Another request was already loading the key, and this request waited for that load.',
-  },
-  overtaken: { outcome: 'miss', because: 'The key was invalidated while loading, so the result was not cached.' },
-  write: { outcome: 'bypass', because: 'The key was read inside a write, which may not have been committed yet.' },
-  database: { outcome: 'bypass', because: 'The change log of the database could not be read.' },
-  uncacheable: { outcome: 'bypass', because: 'The result depends on data whose changes the cache cannot follow.' },
-  paused: { outcome: 'bypass', because: 'The route had so few hits that caching it cost more than it saved.' },
-  'no-lease': { outcome: 'bypass', because: 'The cache had no valid lease.' },
-  method: { outcome: 'bypass', because: 'Only GET and HEAD are served from the cache.' },
-  'request-body': { outcome: 'bypass', because: 'The request had a body.' },
-  authorization: {
-    outcome: 'bypass',
-    because: 'The request carried Authorization and the route is neither public nor private.',
-  },
-  cookie: {
-    outcome: 'bypass',
-    because: 'The request carried Cookie and the route is neither public nor private, and does not vary by Cookie.',
-  },
-  authenticated: {
-    outcome: 'bypass',
-    because: 'The request had a user and the route is neither public nor private.',
-  },
-  inputs: { outcome: 'bypass', because: 'The method can use the request, the response or a request-scoped provider.' },
-  arguments: { outcome: 'bypass', because: "The method's arguments could not be part of a key." },
-  'for-one': {
-    outcome: 'bypass',
-    because: 'The response could not be shared with other clients. Its Cache-Status header gives the reason.',
-  },
-  user: { outcome: 'bypass', because: 'The route is private and its user function did not identify a user.' },
-  overloaded: {
-    outcome: 'error',
-    because: 'The limit of loads in flight was reached, so the request was rejected with 503.',
-  },
-  failed: { outcome: 'error', because: 'The load failed, and the request failed with the same error.' },
-} as const satisfies Record<string, { readonly outcome: PastOutcome['outcome']; readonly because: string }>;
+/** The reasons for which a route's request bypasses the cache before its key is looked up. */
+export const routeBypasses = {
+  method: 'Only GET and HEAD are served from the cache.',
+  'request-body': 'The request had a body.',
+  authorization: 'The request carried Authorization and the route is neither public nor private.',
+  cookie: 'The request carried Cookie and the route is neither public nor private, and does not vary by Cookie.',
+  authenticated: 'The request had a user and the route is neither public nor private.',
+  user: 'The route is private and its user function did not identify a user.',
+  inputs: 'The method can use the request, the response or a request-scoped provider.',
+  arguments: 'An argument, the user or the session could not be part of a key.',
+  paused: 'The route had so few hits that caching it cost more than it saved.',
+} as const;
 
-export type OutcomeReason = keyof typeof outcomeReasons;
+/** The reasons for each outcome of a request, with their explanations. */
+const outcomes = {
+  hit: {
+    fresh: 'The entry was fresh and the lease was valid.',
+    absent: 'The cache had recorded that the owner has no value for this key.',
+    stale: 'The entry had expired, and was served while it was reloaded.',
+    'stale-on-error': 'The load failed, so the expired entry was served.',
+  },
+  miss: {
+    'not-held': 'Nothing was cached.',
+    outlived: 'The cached entry had expired.',
+    'below-minimum': 'The cached entry was older than the version that the request had seen.',
+    joined: 'Another request was already loading the key, and this request waited for that load.',
+    overtaken: 'The key was invalidated while loading, so the result was not cached.',
+  },
+  bypass: {
+    ...routeBypasses,
+    write: 'The key was read inside a write, which may not have been committed yet.',
+    database: 'The change log of the database could not be read.',
+    uncacheable: 'The result depends on data whose changes the cache cannot follow.',
+    'no-lease': 'The cache had no valid lease.',
+    'for-one': 'The response could not be shared with other clients. Its Cache-Status header gives the reason.',
+  },
+  error: {
+    overloaded: 'The limit of loads in flight was reached, so the request was rejected with 503.',
+    failed: 'The load failed, and the request failed with the same error.',
+  },
+} as const;
+
+type Outcome = keyof typeof outcomes;
+
+export type OutcomeReason = { [Each in Outcome]: keyof (typeof outcomes)[Each] }[Outcome];
 
 /** A summary of all requests for one key that had the same outcome for the same reason. */
 export interface PastOutcome {
@@ -118,12 +112,17 @@ export class PastRequests {
     return [...(this.keys.peek(baseOf(requested)) ?? [])]
       .sort(([, a], [, b]) => b.lastAt - a.lastAt)
       .map(([reason, { count, lastAt }]) => ({
-        ...outcomeReasons[reason],
+        ...outcomeOf(reason),
         reason,
         count,
         lastAgoMs: Math.max(0, now - lastAt),
       }));
   }
+}
+
+function outcomeOf(reason: OutcomeReason): Pick<PastOutcome, 'outcome' | 'because'> {
+  const outcome = (Object.keys(outcomes) as Outcome[]).find((each) => reason in outcomes[each]) as Outcome;
+  return { outcome, because: (outcomes[outcome] as Record<OutcomeReason, string>)[reason] };
 }
 
 const reasonOfMiss = {
