@@ -1,15 +1,15 @@
 import type { CoherentCacheState } from './cache-state.js';
-import { failFill } from './coherent-cache.js';
+import { settleTicket } from './coherent-cache.js';
 import type { FillTicket } from './fill-ticket.js';
 import { invariant } from './invariant.js';
 
 /**
- * Marks a load as timed out while it is still running. This works like `failFill`, except that the load counts against
+ * Marks a load as timed out while it is still running. This works like `settleTicket`, except that the load counts against
  * `fillsInFlightMax` until `releaseFill` is called. Otherwise, an unresponsive data source would receive an unlimited
  * number of concurrent requests.
  */
 export function abandonFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
-  failFill(cache, ticket);
+  settleTicket(cache, ticket);
   cache.fillsInFlight += 1;
   cache.fillsAbandoned += 1;
 }

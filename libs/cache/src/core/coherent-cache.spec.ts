@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { wholeCollection, type CacheKey } from './cache-key.js';
 import { beginSession, endSession, forecast, takeGrant, applyLeaseResponse } from './cache-session.js';
 import { createCache, type CacheLimits, type CoherentCacheState } from './cache-state.js';
-import { failFill, fill, forget, invalidate, offer, serve, settleLane, type LoadResult } from './coherent-cache.js';
+import { settleTicket, fill, forget, invalidate, offer, serve, settleLane, type LoadResult } from './coherent-cache.js';
 import type { FillTicket } from './fill-ticket.js';
 
 const limits: CacheLimits = {
@@ -70,7 +70,7 @@ describe('the core state machine of CoherentCache', () => {
       const tickets = Array.from({ length: 5 }, (_, index) => load(`products/${index}`));
       expect(serve(cache, tux, now).kind).toBe('refuse');
 
-      failFill(cache, tickets[0] as FillTicket);
+      settleTicket(cache, tickets[0] as FillTicket);
 
       expect(serve(cache, tux, now).kind).toBe('load');
     });
@@ -210,7 +210,7 @@ describe('the core state machine of CoherentCache', () => {
     });
 
     it('does not cache a failed load', () => {
-      failFill(cache, load());
+      settleTicket(cache, load());
 
       expect(serve(cache, tux, now)).toMatchObject({ kind: 'load', because: 'uri-miss' });
     });

@@ -37,7 +37,7 @@ export type MissReason = 'uri-miss' | 'vary-miss' | 'miss' | 'stale' | 'request'
  * - `hit`: respond with the entry.
  * - `stale-hit`: respond with the expired entry. If `revalidation` is set, start that load without waiting for it.
  * - `join`: wait for a load that another request has started, and check its result with `joinSuffices`.
- * - `load`: start the load, and report its result to `fill` or `failFill`. Other requests may join it.
+ * - `load`: start the load, and report its result to `fill` or `settleTicket`. Other requests may join it.
  * - `pass`: load without storing, because there is no valid lease or the request's data may predate an invalidation.
  *   With the role `runs`, start the load now. With `queued`, start it when `settleLane` returns its ticket. With
  *   `joins`, wait for it.
@@ -313,9 +313,8 @@ export type FillDecision<V> = {
       readonly kind: 'answer';
       readonly entry: Entry<V>;
       readonly verdict: StoreVerdict;
-      /** The key of the first entry that was evicted. If there were several, `evictions` is their number. */
-      readonly evicted: CacheKey | undefined;
-      readonly evictions?: number;
+      /** The keys of the entries that were evicted to make room. */
+      readonly evicted: readonly CacheKey[];
       /** True if every attempt of the load was invalidated while loading. */
       readonly isInvalidated: boolean;
       /** True if the loaded version shows that the data owner has restarted since this cache registered with it. */
@@ -353,8 +352,7 @@ export function fill<V>(
     kind: 'answer',
     entry,
     verdict,
-    evicted: evicted[0],
-    ...(evicted.length > 1 && { evictions: evicted.length }),
+    evicted,
     isInvalidated,
     epochAhead: cache.lease.kind === 'held' && result.version.epoch > cache.lease.epoch,
     regressed,
@@ -425,18 +423,13 @@ export function offer<V>(
   return verdict;
 }
 
-/** Call this when a load has failed. Nothing is cached, and the waiting callers receive the error. */
-export function failFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
-  settleTicket(cache, ticket);
-}
-
 /** Lets the next request start another load instead of sharing this one, whose result can still be stored. */
 export function setAside<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
   if (cache.flights.get(ticket.key) === ticket) ticket.isOverdue = detachFlight(cache, ticket.key);
 }
 
 /**
- * Advances a key's queue of loads that bypass the cache, which run one at a time. Call this after `fill` or `failFill`
+ * Advances a key's queue of loads that bypass the cache, which run one at a time. Call this after `fill` or `settleTicket`
  * of such a load. It returns the queued load, if there is one, which the caller must start now.
  */
 export function settleLane<V>(cache: CoherentCacheState<V>, ticket: FillTicket): FillTicket | undefined {
@@ -514,7 +507,8 @@ function issueTicket<V>(
   return ticket;
 }
 
-function settleTicket<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
+/** Ends a load, as `fill` does. Call this if the load has failed: nothing is cached, and its callers get the error. */
+export function settleTicket<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
   cache.fillsInFlight -= 1;
   // Remove only this load from `flights`, because a later load may have replaced it under the key.
   if (cache.flights.get(ticket.key) === ticket) cache.flights.delete(ticket.key);

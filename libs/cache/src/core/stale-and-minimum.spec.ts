@@ -4,7 +4,7 @@ import type { CacheKey } from './cache-key.js';
 import { beginSession, forecast, takeGrant, applyLeaseResponse } from './cache-session.js';
 import { createCache, type CacheLimits, type CoherentCacheState } from './cache-state.js';
 import {
-  failFill,
+  settleTicket,
   fill,
   invalidate,
   joinSuffices,
@@ -110,7 +110,8 @@ describe('an expired entry', () => {
   it('is kept when the reload fails, and is served instead of the error for staleIfErrorMs', () => {
     put(1, keep);
     const decision = serve(cache, tux, 100);
-    if (decision.kind === 'stale-hit' && decision.revalidation !== undefined) failFill(cache, decision.revalidation);
+    if (decision.kind === 'stale-hit' && decision.revalidation !== undefined)
+      settleTicket(cache, decision.revalidation);
 
     expect(serve(cache, tux, 110)).toMatchObject({ kind: 'stale-hit', revalidation: { attempt: 1 } });
     expect([serveOnError(cache, tux, 2_099)?.kind, serveOnError(cache, tux, 2_100)]).toEqual(['value', undefined]);

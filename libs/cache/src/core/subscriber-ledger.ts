@@ -168,11 +168,7 @@ export interface Delivery {
  * merged into one, with the highest sequence number.
  */
 export function takeDeliveries(ledger: SubscriberLedger): readonly Delivery[] {
-  const deliveries: Delivery[] = [];
-  for (const pending of ledger.ready) {
-    const delivery = nextDelivery(ledger, pending);
-    if (delivery !== undefined) deliveries.push(delivery);
-  }
+  const deliveries = [...ledger.ready].flatMap((pending) => nextDelivery(ledger, pending) ?? []);
   ledger.ready.clear();
   return deliveries;
 }

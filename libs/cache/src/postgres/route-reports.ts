@@ -93,10 +93,7 @@ export class RouteReports {
 
   private reportOf(name: string): RouteReport {
     const route = this.routes.size < routesMax || this.routes.has(name) ? name : 'other';
-    let report = this.routes.get(route);
-    if (report === undefined)
-      this.routes.set(route, (report = { route, invalidations: new Map(), uncached: new Map(), logged: new Set() }));
-    return report;
+    return this.routes.getOrInsert(route, { route, invalidations: new Map(), uncached: new Map(), logged: new Set() });
   }
 }
 

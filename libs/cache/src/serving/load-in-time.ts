@@ -1,5 +1,5 @@
 import { abandonFill, releaseFill } from '../core/abandoned-fill.js';
-import { failFill } from '../core/coherent-cache.js';
+import { settleTicket } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
 import { listedKeyOf } from '../core/stored-key.js';
 import { FillTimeoutError } from './cache-errors.js';
@@ -49,7 +49,7 @@ export async function loadInTime(
     if (!(error instanceof UnshareableResponse || error instanceof SupersededError)) counters.loadErrors += 1;
     if (ticket === undefined) throw error;
     if (abort.signal.aborted) abandon(runtime, ticket, loading);
-    else failFill(state, ticket);
+    else settleTicket(state, ticket);
     throw error;
   } finally {
     cancel?.();

@@ -416,7 +416,7 @@ export class ReadThrough implements Reader {
       if (decision.role === 'joins') return this.waitFor(decision.ticket, { ...request, earlier: undefined });
       return this.start(decision.ticket, { ...request, knownGroups: groups });
     }
-    if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
+    counters.evictions += decision.evicted.length;
     if (decision.isInvalidated) counters.overtaken += 1;
     if (!nonStaleVerdicts.has(decision.verdict)) counters.staleFillsPrevented += 1;
     if (decision.epochAhead) this.runtime.epochAhead.next();

@@ -5,7 +5,6 @@ import type { HttpResponse, HttpCall, HttpCaller } from '../calls/http-caller.js
 import type { Scheduler } from '../calls/scheduler.js';
 import { InvalidationController } from '../invalidation/invalidation.controller.js';
 import { LeaseRenewer } from '../lease/lease-renewer.js';
-import { chooseMode } from '../module/choose-mode.js';
 import { CacheProblem } from '../problem/problem.js';
 import { CachePublisher } from '../publishing/cache-publisher.js';
 import { parsePublisherOptions } from '../publishing/parse-publisher-options.js';
@@ -14,10 +13,8 @@ import type { CachePublisherOptions } from '../publishing/publisher-options.js';
 import { SubscriberCalls } from '../publishing/subscriber-calls.js';
 import { SubscribersController } from '../publishing/subscribers.controller.js';
 import type { CoherentCacheOptions } from '../serving/cache-options.js';
-import { createRuntime } from '../serving/cache-runtime.js';
-import { createStore } from '../serving/cache-store.js';
-import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { parseCacheOptions } from '../serving/parse-cache-options.js';
+import type { CoherentCache } from '../serving/coherent-cache.service.js';
+import { createSubscriberCache } from './coherent-cache-testing.module.js';
 
 /** Handles a call of this package's protocol without HTTP. It is synchronous, like the real handlers. */
 export type Endpoint = (call: HttpCall) => HttpResponse;
@@ -74,10 +71,7 @@ export function createSubscriberInMemory(
     readonly owner: HttpCaller;
   },
 ): { readonly cache: CoherentCache; readonly lease: LeaseRenewer } & Reachable {
-  const addresses = { origin: { url: 'http://127.0.0.1:9', receiver: 'owner' }, callbackUrl: 'http://127.0.0.1:9' };
-  const config = parseCacheOptions({ ...options, ...addresses, auth: 'none', metrics: false });
-  const store = createStore(config, ports.scheduler);
-  const cache = new CoherentCache(createRuntime(store, chooseMode(store)));
+  const cache = createSubscriberCache(options, ports.scheduler);
   const endpoint: Endpoint = (call) => {
     const headers: Record<string, string> = {};
     const adapter = {

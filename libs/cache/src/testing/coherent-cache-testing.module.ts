@@ -32,18 +32,23 @@ export interface TestingCacheOptions extends Partial<CoherentCacheOptions> {
  */
 export function createTestingCache(options: TestingCacheOptions = {}): CoherentCache {
   const { scheduler = systemScheduler, epoch = 1, leaseMs = Number.MAX_SAFE_INTEGER, isGlobal: _, ...given } = options;
+  const cache = createSubscriberCache(given, scheduler);
+  holdLease(cache, { epoch, leaseMs });
+  return cache;
+}
+
+/** Creates a subscriber's cache without a lease. Its default addresses lead nowhere. */
+export function createSubscriberCache(options: Partial<CoherentCacheOptions>, scheduler: Scheduler): CoherentCache {
   const config = parseCacheOptions({
     subscriberId: 'test',
     origin: { url: 'http://127.0.0.1:9', receiver: 'owner' },
     callbackUrl: 'http://127.0.0.1:9',
     auth: 'none',
     metrics: false,
-    ...given,
+    ...options,
   });
   const store = createStore(config, scheduler);
-  const cache = new CoherentCache(createRuntime(store, chooseMode(store)));
-  holdLease(cache, { epoch, leaseMs });
-  return cache;
+  return new CoherentCache(createRuntime(store, chooseMode(store)));
 }
 
 /**

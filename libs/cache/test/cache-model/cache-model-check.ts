@@ -2,7 +2,7 @@ import { cacheGroup, type CacheKey } from '../../src/core/cache-key.js';
 import { beginSession, takeGrant, applyLeaseResponse } from '../../src/core/cache-session.js';
 import { createCache, heldUnder, type CoherentCacheState, type Entry } from '../../src/core/cache-state.js';
 import {
-  failFill,
+  settleTicket,
   fill,
   invalidate,
   joinSuffices,
@@ -226,7 +226,7 @@ export class CacheModelCheck {
   private fail(which: number): void {
     const load = this.runningLoad(which);
     if (load === undefined) return;
-    failFill(this.cache, load.ticket);
+    settleTicket(this.cache, load.ticket);
     this.end(load, undefined);
   }
 
