@@ -39,7 +39,7 @@ const rules: { rule: string; mode: string; bug: PlantedBug; violation: string }[
   {
     rule: 'the key includes the arguments',
     mode: 'default',
-    bug: ['interceptor/request-key.js', 'isDetermined ? [] : call.parameters', '[]'],
+    bug: ['interceptor/request-key.js', 'let values = parameters;', 'let values = [];'],
     violation: '[foreign value] a route with an argument from an ignored header',
   },
   {
