@@ -5,6 +5,7 @@ import type { EngineHost, GroupEngine, ServerSlowness } from '../../group/runtim
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
 import { messageOf } from '../../log-store/errors.js';
+import { sharedRuns } from '../../primitives/shared-runs.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
 import type { CallerAuth } from '../../wire/signing/signature.js';
 import type { AddressLog } from './address-log.js';
@@ -206,8 +207,13 @@ export class SharedLogReplica implements GroupEngine {
     return this.settings.isObserver === true && theirs !== undefined && own?.includes(theirs) === false;
   }
 
-  /** Queries the database for the last log index, which covers every write that was acknowledged before the call. */
-  async readEnd(): Promise<number> {
+  /**
+   * Queries the database for the last log index, which covers every write that was acknowledged before the call.
+   * Concurrent calls share their queries, because each fetches the last record, which can be large.
+   */
+  readonly readEnd: () => Promise<number> = sharedRuns(() => this.queryEnd());
+
+  private async queryEnd(): Promise<number> {
     const last = await lastSlotOf(this.log, Math.max(this.end.slot, this.driver?.member.log.tail.slot ?? genesis.slot));
     if (last === undefined && this.driver !== undefined) {
       const { log } = this.driver.member;

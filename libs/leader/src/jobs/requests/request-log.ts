@@ -23,6 +23,7 @@ import { RequestForecast } from './request-forecast.js';
 import { type InboxBatch, RequestInbox } from './request-inbox.js';
 import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
+import { sharedRuns } from '../../primitives/shared-runs.js';
 import { type Clock, sleep, within } from '../../primitives/clock.js';
 
 /** The maximum number of stored job requests that no leader has applied yet. */
@@ -74,8 +75,8 @@ export class RequestLog implements RequestChannel, RequestSource {
   private isFailing = false;
   private isClosed = false;
   private isSlow = false;
-  private settling: Promise<unknown> = Promise.resolve();
-  private nextSettling: Promise<boolean> | undefined;
+  /** Concurrent reads share one wait, because its queries use the connection that the leader needs to take the rows. */
+  private readonly settled = sharedRuns(() => this.log.useConcurrently((log) => this.awaitApplied(log)));
 
   constructor(
     { replica, ledger, warn }: RequestChannelPorts,
@@ -161,25 +162,12 @@ export class RequestLog implements RequestChannel, RequestSource {
     return this.server.refusal;
   }
 
-  /** Concurrent reads share one wait, because its queries use the connection that the leader needs to take the rows. */
   async settle(): Promise<boolean> {
     const { inbox, ledger, clock } = this;
     if (inbox === undefined || !ledger.coverage?.takesInbox || !ledger.hasHandler) return true;
-    const waitMs = inbox.isPooled ? settleMs.pooled : settleMs.direct;
-    const awaitApplied = async (log: SharedLog): Promise<boolean> => {
-      const deadline = clock.now() + waitMs;
-      await inbox.clearWay(log, { readBy: deadline - catchUpMs });
-      // The rows were taken by the leader, or moved into the log.
-      const [tail] = await Promise.all([endOf(log), this.catchUp(deadline)]);
-      await this.results.untilApplied({ log: logIdOf(tail), slot: tail.slot }, deadline);
-      return clock.now() < deadline - catchUpMs;
-    };
-    this.settling = this.nextSettling ??= this.settling.then(() => {
-      this.nextSettling = undefined;
-      // A longer wait would not help if the server fails.
-      return this.log.useConcurrently(awaitApplied).catch(() => true);
-    });
-    return within(clock, clock.now() + waitMs, this.nextSettling, () => false);
+    // A longer wait would not help if the server fails.
+    const isSettled = this.settled().catch(() => true);
+    return within(clock, this.settleDeadline(), isSettled, () => false);
   }
 
   async expectedJobs(deadline: number, requests: readonly JobRequest[]): Promise<ExpectedJobs> {
@@ -271,6 +259,19 @@ export class RequestLog implements RequestChannel, RequestSource {
     while (replica.status === undefined && this.clock.now() < deadline) await sleep(this.clock, retryMsMax);
     if (replica.status === undefined) throw new Error(replica.ports.engine.serverProblem ?? 'it has not started');
     this.requireOwnSecret();
+  }
+
+  private settleDeadline(): number {
+    return this.clock.now() + (this.inbox?.isPooled ? settleMs.pooled : settleMs.direct);
+  }
+
+  private async awaitApplied(log: SharedLog): Promise<boolean> {
+    const deadline = this.settleDeadline();
+    await this.inbox?.clearWay(log, { readBy: deadline - catchUpMs });
+    // The rows were taken by the leader, or moved into the log.
+    const [tail] = await Promise.all([endOf(log), this.catchUp(deadline)]);
+    await this.results.untilApplied({ log: logIdOf(tail), slot: tail.slot }, deadline);
+    return this.clock.now() < deadline - catchUpMs;
   }
 
   /** The backlog's limit does not apply, because these requests are committed. An unknown outcome needs no retry. */
