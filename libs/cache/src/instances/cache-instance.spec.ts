@@ -193,6 +193,16 @@ describe('mutate() on a cache that runs on several instances', () => {
     },
   );
 
+  it('clears only their collections if more than 1,000 separate invalidations are pending', async () => {
+    const { writer, reader } = await twoInstances();
+    await reader.wrap('rows/7', () => 7);
+
+    for (let row = 0; row < 1_100; row += 1) writer.invalidate(`rows/${row}`);
+    await writer.runtime.mode.acknowledged();
+
+    expect([reader.get('rows/7'), reader.get('toys/tux')]).toEqual([undefined, 10]);
+  });
+
   it('is rejected once the limit of 10,000 keys with writes in flight is reached', async () => {
     const { writer } = await twoInstances();
     for (let count = 0; count < 10; count += 1) void writer.mutate(keys(1_000), () => new Promise(() => undefined));

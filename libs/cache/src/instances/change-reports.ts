@@ -1,4 +1,4 @@
-import type { CacheKey } from '../core/cache-key.js';
+import { collectionOf, isGroup, wholeCollection, type CacheKey } from '../core/cache-key.js';
 import { sessionOf } from '../core/lease.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import { LeaderTakesNoPartError } from './instance-group.js';
@@ -42,7 +42,9 @@ export class ChangeReports {
 
   addPending(keys: readonly CacheKey[]): void {
     for (const key of keys) this.pending.add(key);
-    if (this.pending.size > keysPerChangeMax) this.pending = new Set(bounded(this.pending));
+    if (this.pending.size <= keysPerChangeMax) return;
+    const widened = [...this.pending].map((key) => (isGroup(key) ? key : wholeCollection(collectionOf(key))));
+    this.pending = new Set(bounded(widened));
   }
 
   /**

@@ -198,6 +198,19 @@ describe('the second invalidation of a request on one of several instances', () 
     ]);
   });
 
+  it('costs a request that streams its progress no more than one invalidation for each key and part', async () => {
+    const { writer, response, inRequest } = await begin();
+    const count = () => writer.runtime.invalidations.of('manual', 'unchanged');
+    const before = count();
+
+    for (let row = 0; row < 100; row++) {
+      await inRequest(async () => writer.invalidate(`rows/${row}`));
+      response.write('part');
+    }
+
+    expect(count() - before).toBeLessThan(210);
+  });
+
   it('happens a minute after the client has left, if the application never responds', async () => {
     const { time, writer, response, inRequest, isRemovedBy } = await begin();
     response.emit('close');

@@ -33,12 +33,12 @@ function invalidateOnOutput(
 ): void {
   let writtenCount = 0;
   let hasEnded = false;
+  const unwritten = keys.values();
   const invalidate = (): void => {
-    writtenCount = keys.size;
     for (const key of [...keys]) dropEverywhere(runtime, key);
   };
   precede(response, 'write', () => {
-    if (keys.size > writtenCount) invalidate();
+    for (; writtenCount < keys.size; writtenCount++) dropEverywhere(runtime, unwritten.next().value as CacheKey);
   });
   precede(response, 'end', () => {
     leave();
