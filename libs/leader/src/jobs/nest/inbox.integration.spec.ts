@@ -155,6 +155,38 @@ const reminders = (count: number, job = 'mail'): JobRequest[] =>
     expect(leader.lines.filter((line) => /leader/i.test(line))).toEqual([]);
   });
 
+  it('keeps the time of a row that a new leader has read, and that another instance then moves', async () => {
+    stopPolling();
+    const url = await newDatabase();
+    const { admin, stop } = await startWithInbox(url);
+    const other = await start(url, { lead: false });
+    await stop();
+    const calledAt = Date.now() - 30_000;
+    const schedule = { kind: 'cron', expression: '* * * * * *', zone: 0 } as const;
+    await admin.query(`INSERT INTO ${inbox} (name, record) VALUES ('main.requests', $1)`, [
+      encodeInboxRecord({ kind: 'schedule', job: 'mail', id: 'ada', schedule }, calledAt, { isPlain: true }),
+    ]);
+    const { appendWith } = PostgresLog.prototype;
+    let resumed: Promise<void> | undefined;
+    spyOn(PostgresLog.prototype, 'appendWith' as never).mockImplementation(async function (
+      this: PostgresLog,
+      options,
+      ...write
+    ) {
+      if (options.taken !== undefined) {
+        resumed ??= other.jobs.resume('mail', { id: 'ada' });
+        await until('the move', async () => (await valueOf(admin, `SELECT count(*) FROM ${inbox}`)) === 0);
+      }
+      return appendWith.call(this, options, ...(write as [0, '', '', Buffer]));
+    });
+
+    const { jobs, runs } = await start(url);
+    await until('a run', () => runs.length > 0);
+    await resumed;
+
+    expect((await jobs.history('mail', { id: 'ada' })).at(-1)?.dueAt.getTime()).toBeLessThanOrEqual(calledAt + 1000);
+  });
+
   describe('with a backlog', () => {
     it('lets a later run start, and a later call return, before the backlog is applied', async () => {
       const { jobs, runs, admin } = await startWithInbox(await newDatabase());

@@ -72,6 +72,8 @@ export class RequestFeed {
   private pass: Pass | undefined;
   /** When the last complete pass began. The requests that it did not find were stored later, whatever they state. */
   private passedAt = 0;
+  /** `passedAt` of the last pass that left no row in the inbox. A row that was left can reappear in the log. */
+  private clearedAt = 0;
   private readonly queue: InboxQueue;
   private unapplied: readonly StoredBatch[] = [];
   private isBusy = false;
@@ -141,7 +143,7 @@ export class RequestFeed {
 
   private apply(cursor: Cursor, pass: Pass): void {
     const batches = leadingBatches(this.unapplied).map((batch): StoredBatch => {
-      const storedAt = Math.max(batch.storedAt, this.passedAt);
+      const storedAt = Math.max(batch.storedAt, this.clearedAt);
       return { ...batch, requests: batch.requests.map((request) => ({ ...request, storedAt })) };
     });
     const last = batches.at(-1);
@@ -208,6 +210,7 @@ export class RequestFeed {
 
   private rest({ hasMore }: { readonly hasMore: boolean }): void {
     this.isBusy = false;
+    if (!hasMore) this.clearedAt = this.passedAt;
     if (this.isWoken || hasMore) this.wake();
   }
 
