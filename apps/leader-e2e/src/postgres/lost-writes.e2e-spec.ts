@@ -6,10 +6,10 @@ import { JobFleet, type JobProcess } from '../programs/job-fleet.js';
 
 jest.setTimeout(120_000);
 
-async function query({ url }: TestServer, text: string): Promise<void> {
+async function valueOf({ url }: TestServer, expression: string): Promise<unknown> {
   const client = new Client(url);
   await client.connect();
-  await client.query(text).finally(() => client.end());
+  return (await client.query(`SELECT ${expression} AS value`).finally(() => client.end())).rows[0].value;
 }
 
 (hasPostgres ? describe : describe.skip)('instances that only run jobs', () => {
@@ -30,19 +30,23 @@ async function query({ url }: TestServer, text: string): Promise<void> {
     const [caller] = all as [JobProcess];
     async function runs(id: string): Promise<void> {
       await fleet.until(`${id} is accepted`, async () => {
-        const scheduled = caller.call('jobs', 'schedule', 'digest', { id, at: new Date(), data: '' });
+        // The first call is stored in the request log, and the second usually in the inbox.
+        const scheduled = caller
+          .call('jobs', 'resume', 'digest')
+          .then(() => caller.call('jobs', 'schedule', 'digest', { id, at: new Date(), data: '' }));
         return (await Promise.allSettled([scheduled]))[0].status === 'fulfilled';
       });
       await fleet.until(`${id} runs`, () => fleet.events.includes(`digest ${id} `));
     }
     await runs('replicated');
-    await fleet.until('the standby has the first request', () =>
-      query(standby, `SELECT 1 / count(*) FROM quorumkit.quorumkit_log WHERE name = 'main.requests' AND slot > 0`).then(
-        () => true,
-        () => false,
-      ),
+    const written = await valueOf(primary, 'pg_current_wal_flush_lsn()');
+    await fleet.until(
+      'the standby has these writes',
+      async () => (await valueOf(standby, `pg_last_wal_replay_lsn() >= '${written}'`)) === true,
     );
-    await query(standby, 'SELECT pg_promote()');
+    const requests = `(SELECT count(*) > 0 FROM quorumkit.quorumkit_log WHERE name = 'main.requests' AND slot > 0)`;
+    expect(await valueOf(standby, requests)).toBe(true);
+    await valueOf(standby, 'pg_promote()');
     await runs('lost');
     for (const each of all)
       await fleet.until(`${each.id} has read the run`, async () =>
