@@ -38,6 +38,15 @@ it('gives a name and its percent-encoded spelling one target, which is not a var
   );
 });
 
+it('gives a name and its upper-case spelling one target', async () => {
+  const names = fc.array(fc.constantFrom(...'0007aex-_ ', uuid, uuid.slice(0, 23))).map((parts) => parts.join(''));
+
+  await fc.assert(
+    fc.property(names, (name) => targetOf(`toys/${name}`) === targetOf(`toys/${name.toUpperCase()}`)),
+    { numRuns: 2_000 },
+  );
+});
+
 it('maps a target to itself', async () => {
   const names = fc.array(fc.constantFrom(...'007exXİ+-./: {}%a', uuid)).map((parts) => parts.join(''));
 

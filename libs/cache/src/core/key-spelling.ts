@@ -1,10 +1,8 @@
 import { baseOf, type CacheKey } from './cache-key.js';
 
-/** Matches the usual names that have only one spelling, so that they need no further work. */
-const plainName = /^(?:[a-z_ -]{0,31}|[1-9]\d*)$/;
+/** Matches the usual names that are their own target, such as `tux`, `7` and `toy-7`, so that they need no work. */
+const plainName = /^(?:[a-z_ -]{0,31}|[1-9]\d*|(?!.*\D0\d)[a-z][a-z\d_ -]{0,30})$/;
 const uuid = /\{?([\da-f]{8})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{12})\}?/gi;
-/** A generated ID whose letter case means nothing, such as a UUID or an ObjectId. */
-const hexadecimalId = /[\da-f]{16,}/gi;
 /** A line break stays encoded, because it would start a variant. */
 const percentEncoded = /(?:%(?!0a)[\da-f]{2})+/gi;
 const leadingZeros = /(?<![\d.])0+(?=\d)/g;
@@ -42,7 +40,6 @@ function decode(text: string): string {
 function withPlainIds(text: string): string {
   return text
     .replace(uuid, '$1$2$3$4$5')
-    .replace(hexadecimalId, (id) => id.toLowerCase())
     .replace(/[^/:]+/g, (part) => (Number.isSafeInteger(Number(part)) ? String(Number(part)) : part))
     .replace(leadingZeros, '');
 }
