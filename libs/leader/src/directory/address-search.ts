@@ -1,15 +1,11 @@
 import { type Clock, sleep } from '../primitives/clock.js';
-import type { DirectoryEvent, Leader } from './directory-options.js';
+import type { Leader } from './directory-options.js';
+import type { DirectorySettings } from './parse-directory-options.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { StatusProbes } from './status-probes.js';
 import { anyMember, type MemberStatus } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
 import type { TermFloor } from './term-floor.js';
-
-export interface AddressSearchSettings {
-  readonly addresses: readonly string[];
-  readonly pollIntervalMs: number;
-}
 
 /**
  * The maximum number of hops in one round of the search. Each hop after the first queries the leaders that the previous
@@ -31,11 +27,10 @@ export class AddressSearch implements Search {
   private cancelled = false;
 
   constructor(
-    private readonly settings: AddressSearchSettings,
+    private readonly settings: DirectorySettings,
     private readonly probes: StatusProbes,
     private readonly calls: MemberCalls,
     private readonly clock: Clock,
-    private readonly trace: (event: DirectoryEvent) => void,
   ) {}
 
   async find(floor: TermFloor, beginRound: () => (leader: Leader) => boolean): Promise<Leader | undefined> {
@@ -52,10 +47,10 @@ export class AddressSearch implements Search {
         .sort((left, right) => right.term - left.term);
       if (leader !== undefined) {
         this.probes.found(leader);
-        this.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
+        this.settings.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
         return leader;
       }
-      this.trace({ kind: 'waiting', why: 'no reachable member is the leader' });
+      this.settings.trace({ kind: 'waiting', why: 'no reachable member is the leader' });
       await sleep(this.clock, this.settings.pollIntervalMs * Math.min(pollGrowth ** round, pollGrowthMax));
     }
     return undefined;
@@ -90,7 +85,7 @@ export class AddressSearch implements Search {
       .of({ id: url, url })
       .query((timeoutMs) => this.calls.status({ id: anyMember, url, priority: 1 }, timeoutMs));
     if (reply.kind === 'status') return reply.status;
-    this.trace({ kind: 'memberFailed', member: url, what: 'status', why: reply.why });
+    this.settings.trace({ kind: 'memberFailed', member: url, what: 'status', why: reply.why });
     return undefined;
   }
 }

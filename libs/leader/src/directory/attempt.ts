@@ -94,10 +94,7 @@ export async function runAttempt<T>(
       succession?.unsubscribe();
       signal?.removeEventListener('abort', aborted);
     };
-    if (signal?.aborted === true) {
-      aborted();
-      return;
-    }
+    if (signal?.aborted === true) return aborted();
     signal?.addEventListener('abort', aborted, { once: true });
     if (lateAfterMs > 0) awaitLateness();
     // The wrapper is async so that a synchronous exception from `fn` ends the attempt in the same way as a rejection.

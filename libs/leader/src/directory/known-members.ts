@@ -31,7 +31,7 @@ export function initialMembers(configured: readonly MemberOptions[]): KnownMembe
 export function learnMembers(known: KnownMembers, reported: SettledConfiguration): KnownMembers {
   if (reported.asOfIndex <= known.asOfIndex) return known;
   const members = reported.members.map((member) =>
-    Object.freeze({ ...member, url: configuredUrlOf(known, member.id) ?? member.url }),
+    Object.freeze({ ...member, url: known.configured.find(({ id }) => id === member.id)?.url ?? member.url }),
   );
   // An unchanged list keeps its object identity, so that callers can detect changes by comparing references.
   return Object.freeze({
@@ -53,8 +53,4 @@ export function votersIn({ members }: KnownMembers): readonly GroupMember[] {
  */
 export function allMembersOf({ configured, members }: KnownMembers): readonly MemberOptions[] {
   return [...members, ...configured.filter(({ id }) => !members.some((member) => member.id === id))];
-}
-
-function configuredUrlOf({ configured }: KnownMembers, id: string): string | undefined {
-  return configured.find((member) => member.id === id)?.url;
 }

@@ -1,7 +1,7 @@
 import { BehaviorSubject, type Observable } from 'rxjs';
 import { BackpressureError, NoLeaderError } from '../primitives/errors/leader-errors.js';
 import type { GroupMember } from '../primitives/member.js';
-import { type Clock, SystemClock, type Timer } from '../primitives/clock.js';
+import { type Clock, SystemClock, type Timer, sleep, within } from '../primitives/clock.js';
 import { AddressSearch } from './address-search.js';
 import { AttemptTimeoutError, isSame, runAttempt } from './attempt.js';
 import { type FailureKind, classifyFailure } from '../wire/calls/classify-failure.js';
@@ -91,12 +91,12 @@ export class LeaderDirectory {
     this.settings = parseDirectoryOptions(options);
     this.clock = ports.clock ?? new SystemClock();
     this.calls = ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.probes.groupId);
-    this.probes = new StatusProbes(this.settings, this.calls, this.clock, this.settings.trace);
-    const { settings, probes, calls, clock } = this;
+    const { settings, calls, clock } = this;
+    this.probes = new StatusProbes(settings, calls, clock);
     this.search =
       settings.addresses.length > 0
-        ? new AddressSearch(settings, probes, calls, clock, settings.trace)
-        : new LeaderSearch(settings, probes, calls, clock, ports.random ?? Math.random, settings.trace);
+        ? new AddressSearch(settings, this.probes, calls, clock)
+        : new LeaderSearch(settings, this.probes, calls, clock, ports.random ?? Math.random);
     this.floor = new TermFloor(clock);
     this.waiters = new LeaderWaiters(this.settings.group, this.clock);
   }
@@ -115,7 +115,7 @@ export class LeaderDirectory {
     this.closed = true;
     this.heartbeat?.cancel();
     this.search.cancel();
-    this.waiters.giveUp();
+    this.waiters.settle();
     this.known.complete();
     await this.calls.close();
   }
@@ -203,24 +203,12 @@ export class LeaderDirectory {
 
   private async check(): Promise<void> {
     const leader = this.known.value;
-    if (leader === undefined || this.suspicion !== undefined) {
-      this.beginSearch();
-      return;
-    }
+    if (leader === undefined || this.suspicion !== undefined) return this.beginSearch();
     const member = this.members().find(({ id }) => id === leader.id);
-    if (member === undefined) {
-      this.reportFailure(leader, new Error('it is no longer a member'));
-      return;
-    }
+    if (member === undefined) return this.reportFailure(leader, new Error('it is no longer a member'));
     const { lateMs } = this.probes.of(member);
-    let timer: Timer | undefined;
-    const reply = await new Promise<MemberReply>((resolve) => {
-      timer = this.clock.setTimer(this.clock.now() + lateMs, () =>
-        resolve({ kind: 'silent', why: `no response within ${lateMs} ms` }),
-      );
-      void this.probes.query(member).then(resolve);
-    });
-    timer?.cancel();
+    const late = (): MemberReply => ({ kind: 'silent', why: `no response within ${lateMs} ms` });
+    const reply = await within(this.clock, this.clock.now() + lateMs, this.probes.query(member), late);
     if (reply.kind !== 'status') this.reportFailure(leader, new Error(`the heartbeat failed: ${reply.why}`));
     else if (reply.status.role !== 'leader' || reply.status.term !== leader.term)
       this.reportFailure(leader, new Error(`it is ${reply.status.role} in term ${reply.status.term}`));
@@ -322,8 +310,7 @@ export class LeaderDirectory {
   ): Promise<Leader> {
     const leader = await this.ensureLeader(options);
     if (last === undefined || last.inARow === 1 || !isSame(leader, last.leader)) return leader;
-    const pauseUntil = this.clock.now() + this.settings.pollIntervalMs * Math.min(last.inARow - 1, samePausesMax);
-    await new Promise<void>((resolve) => this.clock.setTimer(Math.min(pauseUntil, options.deadline), resolve));
+    await sleep(this.clock, this.settings.pollIntervalMs * Math.min(last.inARow - 1, samePausesMax), options.deadline);
     if (this.clock.now() >= options.deadline) throw new NoLeaderError(this.settings.group, 0);
     return this.ensureLeader(options);
   }
@@ -358,7 +345,7 @@ export class LeaderDirectory {
     this.floor.moveTo(leader.term);
     this.suspicion = undefined;
     if (!isSame(this.known.value, leader)) this.known.next(leader);
-    this.waiters.found(leader);
+    this.waiters.settle(leader);
   }
 
   /**

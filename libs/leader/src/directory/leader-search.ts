@@ -1,18 +1,14 @@
 import type { MemberOptions } from '../primitives/member.js';
 import { type Clock, sleep } from '../primitives/clock.js';
 import { type LeaderDecision, decideLeader } from './decide-leader.js';
-import type { DirectoryEvent, Leader } from './directory-options.js';
+import type { Leader } from './directory-options.js';
+import type { DirectorySettings } from './parse-directory-options.js';
 import { allMembersOf, votersIn } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { StatusProbes } from './status-probes.js';
 import type { MemberReply } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
 import type { TermFloor } from './term-floor.js';
-
-export interface SearchSettings {
-  readonly pollIntervalMs: number;
-  readonly nominationIntervalMs: number;
-}
 
 /** Returns a random number in [0, 1). */
 export type Random = () => number;
@@ -61,12 +57,11 @@ export class LeaderSearch implements Search {
   private cancelled = false;
 
   constructor(
-    private readonly settings: SearchSettings,
+    private readonly settings: DirectorySettings,
     private readonly probes: StatusProbes,
     private readonly calls: MemberCalls,
     private readonly clock: Clock,
     private readonly random: Random,
-    private readonly trace: (event: DirectoryEvent) => void,
   ) {}
 
   async find(
@@ -92,13 +87,13 @@ export class LeaderSearch implements Search {
         const leader = this.leaderOf(decision);
         if (leader !== undefined && isAcceptable(leader)) {
           this.notifyUnaware(decision);
-          this.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
+          this.settings.trace({ kind: 'adopted', leader, searchedMs: this.clock.now() - startedAt });
           return leader;
         }
       } else if (decision.kind === 'nominate') {
         await this.considerNomination(decision, suspect());
       } else {
-        this.trace({ kind: 'waiting', why: decision.why });
+        this.settings.trace({ kind: 'waiting', why: decision.why });
       }
       await sleep(
         this.clock,
@@ -137,7 +132,7 @@ export class LeaderSearch implements Search {
       };
       const replied = (member: MemberOptions, reply: MemberReply): void => {
         if (reply.kind !== 'status')
-          this.trace({ kind: 'memberFailed', member: member.id, what: 'status', why: reply.why });
+          this.settings.trace({ kind: 'memberFailed', member: member.id, what: 'status', why: reply.why });
         else roundTripMs = Math.max(roundTripMs, this.probes.of(member).roundTripMs);
         if (reply.kind === 'gone') this.gone.add(member.id);
         else if (this.gone.delete(member.id)) this.unchangedRounds = 0;
@@ -194,7 +189,7 @@ export class LeaderSearch implements Search {
     if (member === undefined || this.cancelled) return false;
     this.nominatedAt = this.clock.now();
     const reply = await this.calls.nominate(member, nomination, this.probes.of(member).lateMs);
-    this.trace(
+    this.settings.trace(
       reply.kind === 'accepted'
         ? { kind: 'nominated', nominee, observedTerm }
         : { kind: 'nominationRefused', nominee, why: reply.why },
@@ -207,7 +202,7 @@ export class LeaderSearch implements Search {
       const member = this.voter(id);
       if (member === undefined) continue;
       void this.calls.hint(member, { term, leader }, this.probes.of(member).lateMs).then((why) => {
-        if (why !== undefined) this.trace({ kind: 'memberFailed', member: id, what: 'hint', why });
+        if (why !== undefined) this.settings.trace({ kind: 'memberFailed', member: id, what: 'hint', why });
       });
     }
   }

@@ -3,7 +3,7 @@ import type { Clock } from '../primitives/clock.js';
 import type { Leader } from './directory-options.js';
 
 export class LeaderWaiters {
-  private readonly waiting = new Set<{ readonly found: (leader: Leader) => void; readonly none: () => void }>();
+  private readonly waiting = new Set<(leader?: Leader) => void>();
 
   constructor(
     private readonly group: string,
@@ -17,39 +17,24 @@ export class LeaderWaiters {
   until(deadline: number, signal: AbortSignal | undefined): Promise<Leader> {
     const startedAt = this.clock.now();
     return new Promise((resolve, reject) => {
-      const end = (): void => {
+      const end = (leader?: Leader): void => {
         timer.cancel();
-        signal?.removeEventListener('abort', aborted);
-        this.waiting.delete(waiter);
+        signal?.removeEventListener('abort', giveUp);
+        this.waiting.delete(end);
+        if (leader !== undefined) resolve(leader);
+        else if (signal?.aborted === true) reject(signal.reason as Error);
+        else reject(new NoLeaderError(this.group, this.clock.now() - startedAt));
       };
-      const none = (): void => {
-        end();
-        reject(new NoLeaderError(this.group, this.clock.now() - startedAt));
-      };
-      const aborted = (): void => {
-        end();
-        reject(signal?.reason as Error);
-      };
-      const waiter = {
-        found: (leader: Leader): void => {
-          end();
-          resolve(leader);
-        },
-        none,
-      };
-      const timer = this.clock.setTimer(deadline, none);
-      this.waiting.add(waiter);
-      if (signal?.aborted === true) aborted();
-      else signal?.addEventListener('abort', aborted, { once: true });
+      const giveUp = (): void => end();
+      const timer = this.clock.setTimer(deadline, giveUp);
+      this.waiting.add(end);
+      if (signal?.aborted === true) end();
+      else signal?.addEventListener('abort', giveUp, { once: true });
     });
   }
 
-  found(leader: Leader): void {
-    for (const waiter of [...this.waiting]) waiter.found(leader);
-  }
-
-  /** Rejects all waiting callers with a `NoLeaderError`. It is called when no further search will run. */
-  giveUp(): void {
-    for (const waiter of [...this.waiting]) waiter.none();
+  /** Gives the leader to all waiting callers. Without one, they receive a `NoLeaderError`. */
+  settle(leader?: Leader): void {
+    for (const end of [...this.waiting]) end(leader);
   }
 }

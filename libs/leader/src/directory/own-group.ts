@@ -8,11 +8,6 @@ export function groupNamedByMost(
   members: readonly { readonly id: string }[],
   named: ReadonlyMap<string, string>,
 ): string | undefined {
-  const counts = new Map<string, number>();
-  for (const { id } of members) {
-    const groupId = named.get(id);
-    if (groupId !== undefined) counts.set(groupId, (counts.get(groupId) ?? 0) + 1);
-  }
-  const most = Math.max(...counts.values());
-  return [...counts].find(([, count]) => count === most)?.[0];
+  const reported = members.flatMap(({ id }) => named.get(id) ?? []);
+  return [...Map.groupBy(reported, String).values()].sort((left, right) => right.length - left.length)[0]?.[0];
 }

@@ -1,4 +1,5 @@
 import { InvalidOptionsError } from '../primitives/errors/leader-errors.js';
+import { type Ranges, groupNameProblems, rangeProblems, withDefaults } from '../primitives/option-checks.js';
 import { membersProblems } from '../group/options/parse-group-options.js';
 import type { LeaderDirectoryOptions } from './directory-options.js';
 
@@ -11,9 +12,7 @@ const ranges = {
   nominationIntervalMs: [50, 60_000, 250],
   attemptTimeoutMs: [0, 600_000, 1500],
   callsMax: [1, 1_000_000, 16_384],
-} as const satisfies Partial<
-  Record<keyof LeaderDirectoryOptions, readonly [min: number, max: number, byDefault: number]>
->;
+} satisfies Partial<Ranges<keyof LeaderDirectoryOptions>>;
 
 const addressesMax = 31;
 
@@ -23,22 +22,13 @@ const addressesMax = 31;
  * @throws `InvalidOptionsError` if the options are invalid. The error lists all problems.
  */
 export function parseDirectoryOptions(options: LeaderDirectoryOptions): DirectorySettings {
-  const numbers = Object.fromEntries(
-    Object.entries(ranges).map(([name, [, , byDefault]]) => [name, options[name as keyof typeof ranges] ?? byDefault]),
-  ) as Record<keyof typeof ranges, number>;
+  const numbers = withDefaults(ranges, options);
   const problems = [
-    ...(/^[A-Za-z0-9_-]{1,64}$/.test(options.group)
-      ? []
-      : [`group: must be 1–64 characters from a-z A-Z 0-9 _ -, got ${JSON.stringify(options.group)}`]),
+    ...groupNameProblems('group', options.group),
     ...(options.addresses === undefined
       ? membersProblems(options.members ?? [])
       : addressesProblems(options.addresses, options.members)),
-    ...Object.entries(ranges).flatMap(([name, [min, max]]) => {
-      const value = numbers[name as keyof typeof ranges];
-      return Number.isInteger(value) && value >= min && value <= max
-        ? []
-        : [`${name}: must be an integer from ${min} to ${max}, got ${value}`];
-    }),
+    ...rangeProblems(ranges, numbers),
   ];
   if (problems.length > 0) throw new InvalidOptionsError(`LeaderDirectory of group ${options.group}`, problems);
   const members = (options.members ?? []).map((member) =>

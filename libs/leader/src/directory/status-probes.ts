@@ -1,16 +1,12 @@
 import type { Clock } from '../primitives/clock.js';
 import type { MemberOptions } from '../primitives/member.js';
-import type { DirectoryEvent, Leader } from './directory-options.js';
+import type { Leader } from './directory-options.js';
+import type { DirectorySettings } from './parse-directory-options.js';
 import { type KnownMembers, allMembersOf, learnMembers, initialMembers } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { MemberReply, MemberStatus } from '../wire/calls/member-status.js';
 import { MemberProbe } from './member-probe.js';
 import { groupNamedByMost } from './own-group.js';
-
-export interface ProbeSettings {
-  readonly members: readonly MemberOptions[];
-  readonly probeTimeoutMs: number;
-}
 
 /** More than a directory can know at a time, so that only the probes of former members are evicted. */
 const probesMax = 128;
@@ -27,10 +23,9 @@ export class StatusProbes {
   private latest: KnownMembers;
 
   constructor(
-    private readonly settings: ProbeSettings,
+    private readonly settings: DirectorySettings,
     private readonly calls: MemberCalls,
     private readonly clock: Clock,
-    private readonly trace: (event: DirectoryEvent) => void,
   ) {
     this.latest = initialMembers(settings.members);
   }
@@ -55,7 +50,7 @@ export class StatusProbes {
   /** Returns the probe of a member's address, which knows how quickly the member responds. */
   of({ id, url }: Pick<MemberOptions, 'id' | 'url'>): MemberProbe {
     const onSlow = (ms: number): void =>
-      this.trace({ kind: 'memberFailed', member: id, what: 'latency', why: describeSlow(id, ms) });
+      this.settings.trace({ kind: 'memberFailed', member: id, what: 'latency', why: describeSlow(id, ms) });
     const probe = this.byUrl.get(url) ?? new MemberProbe(this.clock, this.settings.probeTimeoutMs, onSlow);
     this.byUrl.delete(url);
     this.byUrl.set(url, probe);
@@ -109,19 +104,20 @@ export class StatusProbes {
       return undefined;
     }
     const why = `${url} belongs to group ${groupId}, but the other members belong to ${this.ownGroup}: correct the URL of ${id} in this process, or the settings of ${id}`;
-    if (this.foreignMembers.get(id) !== groupId) this.trace({ kind: 'memberFailed', member: id, what: 'group', why });
+    if (this.foreignMembers.get(id) !== groupId)
+      this.settings.trace({ kind: 'memberFailed', member: id, what: 'group', why });
     this.foreignMembers.set(id, groupId);
     return why;
   }
 
   private learn({ id, configuration, configurationProblem }: Extract<MemberReply, { kind: 'status' }>['status']): void {
     if (configurationProblem !== undefined)
-      this.trace({ kind: 'memberFailed', member: id, what: 'configuration', why: configurationProblem });
+      this.settings.trace({ kind: 'memberFailed', member: id, what: 'configuration', why: configurationProblem });
     if (configuration === null) return;
     const before = this.latest;
     this.latest = learnMembers(before, configuration);
     const { members, asOfIndex } = this.latest;
-    if (members !== before.members) this.trace({ kind: 'membersLearned', from: id, asOfIndex, members });
+    if (members !== before.members) this.settings.trace({ kind: 'membersLearned', from: id, asOfIndex, members });
   }
 }
 

@@ -8,7 +8,7 @@ import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { Fault, FaultPlan } from './testing/faulty-file-ops.js';
 import { afterBatch, describeState, emptyState, scriptedBatches } from '../../test/log-store/scripted-log.js';
 import { seededRandom } from '../../test/log-store/seeded-random.js';
-import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
+import { keepNothing, SimulatedDisk } from '../../test/log-store/simulated-disk.js';
 import type { StoreTrace } from './store-trace.js';
 import { simulatedStore } from '../../test/log-store/simulated-store.js';
 

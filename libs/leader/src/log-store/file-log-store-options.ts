@@ -6,6 +6,7 @@ import { nodeFileOps } from './node-file-ops.js';
 import type { StoreCondition } from './log-store.js';
 import { randomStoreId } from './random-store-id.js';
 import type { StoreTrace } from './store-trace.js';
+import { groupNameProblems, rangeProblems, withDefaults } from '../primitives/option-checks.js';
 
 export interface FileLogStoreOptions {
   /** The folder that contains the log. It is created if it does not exist. Only one process at a time can use it. */
@@ -74,18 +75,15 @@ export interface FileLogStoreOptions {
   readonly pause?: (ms: number) => Promise<void>;
 }
 
-const kibibyte = 1024;
-const mebibyte = 1024 * kibibyte;
+const mebibyte = 1024 * 1024;
 
 /** Fills in the defaults and validates the options. Throws a `RangeError` that lists all problems. */
 export function parseFileLogStoreOptions(options: FileLogStoreOptions): Required<FileLogStoreOptions> {
   const complete = {
     groupName: 'log',
-    segmentBytesMax: 16 * mebibyte,
-    commitBytesMax: 4 * mebibyte,
     onCondition: () => undefined,
     trace: () => undefined,
-    pause: timer,
+    pause: (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms)),
     onDamage: 'refuse' as const,
     partsOf: () => [],
     newStoreId: randomStoreId,
@@ -94,28 +92,17 @@ export function parseFileLogStoreOptions(options: FileLogStoreOptions): Required
     processes: systemProcessTable,
     ...defined(options),
   };
-  const claimBytes = options.claimBytes ?? Math.min(mebibyte, complete.segmentBytesMax);
-  const problems = [
-    ...(complete.dataDir.length > 0 ? [] : ['dataDir is empty']),
-    ...(/^[\w-]{1,64}$/.test(complete.groupName)
-      ? []
-      : [`groupName ${JSON.stringify(complete.groupName)} must be 1–64 characters from a-z A-Z 0-9 _ -`]),
-    ...outside('segmentBytesMax', complete.segmentBytesMax, 4 * kibibyte, kibibyte * mebibyte),
-    ...outside('claimBytes', claimBytes, 0, complete.segmentBytesMax),
-    ...outside('commitBytesMax', complete.commitBytesMax, 1, 256 * mebibyte),
-  ];
+  const { segmentBytesMax = 16 * mebibyte } = options;
+  const ranges = {
+    segmentBytesMax: [4096, 1024 * mebibyte, segmentBytesMax],
+    claimBytes: [0, segmentBytesMax, Math.min(mebibyte, segmentBytesMax)],
+    commitBytesMax: [1, 256 * mebibyte, 4 * mebibyte],
+  } as const;
+  const sizes = withDefaults(ranges, options);
+  const problems = [...groupNameProblems('groupName', complete.groupName), ...rangeProblems(ranges, sizes)];
+  if (complete.dataDir === '') problems.push('dataDir is empty');
   if (problems.length > 0) throw new RangeError(`Invalid log store options: ${problems.join('; ')}.`);
-  return Object.freeze({ ...complete, claimBytes });
-}
-
-function timer(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
-function outside(name: string, value: number, min: number, max: number): string[] {
-  return Number.isInteger(value) && value >= min && value <= max
-    ? []
-    : [`${name} = ${value} is not an integer from ${min} to ${max}`];
+  return Object.freeze({ ...complete, ...sizes });
 }
 
 /** Removes properties whose value is undefined, so that they do not override the defaults. */

@@ -8,7 +8,7 @@ import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { Fault } from './testing/faulty-file-ops.js';
 import { processFiles } from '../../test/log-store/process-files.js';
 import { temporaryFolder } from '../../test/after-test.js';
-import { SimulatedDisk } from './testing/simulated-disk.js';
+import { SimulatedDisk } from '../../test/log-store/simulated-disk.js';
 import { loseUnsynced } from './testing/unsynced-writes.js';
 
 /** Creates a file-based log store in which each fsync of a log file can be blocked or made to fail. */

@@ -7,7 +7,7 @@ import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { FaultPlan, FileOperation } from './testing/faulty-file-ops.js';
 import { afterBatch, describeState, emptyState, scriptedBatches } from '../../test/log-store/scripted-log.js';
 import { seededRandom } from '../../test/log-store/seeded-random.js';
-import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
+import { keepNothing, SimulatedDisk } from '../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 // These tests run hundreds of scenarios, which takes seconds on an idle machine and much longer on a busy one.

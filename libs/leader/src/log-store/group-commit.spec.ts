@@ -3,7 +3,7 @@ import { batch, run } from '../testing/log-store-conformance.js';
 import { FileLogStore } from './file-log-store.js';
 import type { FileLogStoreOptions } from './file-log-store-options.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
-import { SimulatedDisk } from './testing/simulated-disk.js';
+import { SimulatedDisk } from '../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 interface Measured {
@@ -186,6 +186,6 @@ describe('invalid options of FileLogStore', () => {
         onFailure: () => undefined,
       });
 
-    expect(create).toThrow(/dataDir is empty; groupName "a\/b" .*; segmentBytesMax = 10 .*; commitBytesMax = 0.5/);
+    expect(create).toThrow(/groupName: .*"a\/b"; segmentBytesMax: .* 10; commitBytesMax: .* 0.5; dataDir is empty/);
   });
 });

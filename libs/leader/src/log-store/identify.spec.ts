@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { OpenFileOptions, WritableFile } from './file-ops.js';
-import { diskError, SimulatedDisk } from './testing/simulated-disk.js';
+import { diskError } from './testing/faulty-file-ops.js';
+import { SimulatedDisk } from '../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 /** Like Windows, this disk does not let a rename replace a file that is open. */

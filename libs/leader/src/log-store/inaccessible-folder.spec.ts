@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { DurableFences } from '../nest/fencing/durable-fences.js';
 import { IdentityFile } from '../group/identity/identity-file.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
-import { SimulatedDisk } from './testing/simulated-disk.js';
+import { SimulatedDisk } from '../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 describe.each([

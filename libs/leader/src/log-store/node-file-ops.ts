@@ -50,26 +50,19 @@ async function openFile(path: string, flags: number, writesThrough = false): Pro
 // This module uses the callback API instead of FileHandle, because it is on the hot path and because file handles
 // cannot sync under Yarn Plug'n'Play.
 function openDescriptor(path: string, flags: number): Promise<number> {
-  return new Promise((fulfil, reject) => {
-    open(path, flags, fileMode, (error, descriptor) => (error ? reject(error) : fulfil(descriptor)));
-  });
+  return settle((done) => open(path, flags, fileMode, done));
 }
 
 function fileOf(descriptor: number, writesThrough: boolean): WritableFile {
   return {
     writesThrough,
-    write: (bytes, offset) =>
-      new Promise((fulfil, reject) => {
-        write(descriptor, bytes, 0, bytes.byteLength, offset, (error, written) =>
-          error ? reject(error) : fulfil(written),
-        );
-      }),
+    write: (bytes, offset) => settle((done) => write(descriptor, bytes, 0, bytes.byteLength, offset, done)),
     truncate: (bytes) => settle((done) => ftruncate(descriptor, bytes, done)),
     syncData: () => settle((done) => fdatasync(descriptor, done)),
     close: () => settle((done) => close(descriptor, done)),
   };
 }
 
-function settle(start: (done: (error: Error | null) => void) => void): Promise<void> {
-  return new Promise((fulfil, reject) => start((error) => (error ? reject(error) : fulfil())));
+function settle<Result = void>(start: (done: (error: Error | null, result?: Result) => void) => void): Promise<Result> {
+  return new Promise((fulfil, reject) => start((error, result) => (error ? reject(error) : fulfil(result as Result))));
 }

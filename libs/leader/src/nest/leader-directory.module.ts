@@ -21,8 +21,6 @@ export interface LeaderDirectoryAsyncOptions {
   readonly isGlobal?: boolean;
 }
 
-const directoryOptionsToken = Symbol('leader directory options');
-
 @Injectable()
 class DirectoryLifetime implements OnApplicationBootstrap, OnApplicationShutdown {
   constructor(private readonly directory: LeaderDirectory) {}
@@ -62,14 +60,9 @@ export class LeaderDirectoryModule {
       imports: options.imports ?? [],
       providers: [
         {
-          provide: directoryOptionsToken,
-          useFactory: options.useFactory as (...args: unknown[]) => unknown,
-          inject: options.inject ?? [],
-        },
-        {
           provide: LeaderDirectory,
-          useFactory: (resolved: LeaderDirectoryOptions) => new LeaderDirectory(resolved),
-          inject: [directoryOptionsToken],
+          useFactory: async (...args: never[]) => new LeaderDirectory(await options.useFactory(...args)),
+          inject: options.inject ?? [],
         },
         DirectoryLifetime,
         ...tokens.map((provide) => ({ provide, useExisting: LeaderDirectory })),

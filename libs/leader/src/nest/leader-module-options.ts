@@ -137,15 +137,7 @@ export function withGroups(options: LeaderModuleOptions | SoleGroupOptions, name
   if ('takeOffice' in options) throw new InvalidOptionsError('LeaderModule', ['rename takeOffice to serveFrom']);
   if (options.groups !== undefined) return options;
   const { metrics, logger, onFatal, serveFrom, listen, jobs, groups: _, ...group } = options;
-  return {
-    ...(metrics !== undefined && { metrics }),
-    ...(logger && { logger }),
-    ...(onFatal && { onFatal }),
-    ...(serveFrom && { serveFrom }),
-    ...(listen && { listen }),
-    ...(jobs && { jobs }),
-    groups: [{ name, ...group }],
-  };
+  return { metrics, logger, onFatal, serveFrom, listen, jobs, groups: [{ name, ...group }] };
 }
 
 /** The options of `LeaderModule.forRootAsync`, which obtains the module's options from a factory. */

@@ -177,15 +177,18 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
     const peerIdentities = this.options.peerIdentities?.(id, config.self.url);
     const engine = new RaftMember({
       clock,
-      ...(peerIdentities && { peerIdentities }),
+      peerIdentities,
       store: part.storage.newStore((condition) => part.replica?.storeConditionChanged(condition)),
       transport: this.network.transport(id, peerIdentities),
       bootId: bootIdOf(part),
-      queryHistory: (member) => this.peerHistoryOf(id, member.id),
+      queryHistory: async (member): Promise<PeerHistory> => {
+        const { history, beganWith, status } = this.reach(id, member.id);
+        return { history, term: status?.term ?? 0, bootId: bootIdOf(this.part(member.id)), beganWith };
+      },
     });
     const replica = new GroupReplica(
       config,
-      { ...engine.ports, engine, queryFitness: (member) => this.isFit(id, member.id) },
+      { ...engine.ports, engine, queryFitness: async (member) => !(await this.reach(id, member.id).unfitReason()) },
       {
         stateMachine: part.stateMachine,
         hooks: {
@@ -222,20 +225,11 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
     for (const id of this.ids) await this.stopMember(id);
   }
 
-  /** Queries a peer's state. As on a real network, the request fails if the peer is down or partitioned. */
-  private peerHistoryOf(from: string, to: string): Promise<PeerHistory> {
-    const part = this.part(to);
-    const { replica } = part;
-    if (replica?.isOpen !== true || this.network.isCut(from, to))
-      return Promise.reject(new Error(`${to} does not respond`));
-    const { history, beganWith, status } = replica;
-    return Promise.resolve({ history, term: status?.term ?? 0, bootId: bootIdOf(part), beganWith });
-  }
-
-  private async isFit(from: string, to: string): Promise<boolean> {
+  /** As on a real network, a query fails if the peer is down or partitioned. */
+  private reach(from: string, to: string): GroupReplica {
     const { replica } = this.part(to);
     if (replica?.isOpen !== true || this.network.isCut(from, to)) throw new Error(`${to} does not respond`);
-    return (await replica.unfitReason()) === undefined;
+    return replica;
   }
 
   /**
@@ -281,7 +275,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
       auth: 'none',
       firstStart: this.options.firstStart ?? 'assumeNew',
       engine: raft(this.options.tuning ?? {}),
-      ...(this.options.limits && { limits: this.options.limits }),
+      limits: this.options.limits,
     };
   }
 }

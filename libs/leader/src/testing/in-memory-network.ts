@@ -79,17 +79,13 @@ export class InMemoryNetwork {
 
   private carry(sender: PeerReceiver, envelope: Envelope): void {
     const { from, to, message } = envelope;
-    if (this.cuts.has(`${from}>${to}`) || !this.filter(envelope)) {
-      sender.dropped({ peer: to, messageKind: message.kind, why: 'the link is cut' });
-      return;
-    }
+    const drop = (why: string): void => sender.dropped({ peer: to, messageKind: message.kind, why });
+    if (this.cuts.has(`${from}>${to}`) || !this.filter(envelope)) return drop('the link is cut');
     const deliver = (): void => {
       const receiver = this.receivers.get(to);
-      const why =
-        receiver === undefined ? 'no process is listening at that address' : this.otherGroup(envelope, introduction);
-      if (receiver === undefined || why !== undefined)
-        sender.dropped({ peer: to, messageKind: message.kind, why: why ?? '' });
-      else receiver.message(from, message);
+      if (receiver === undefined) return drop('no process is listening at that address');
+      const why = this.otherGroup(envelope, introduction);
+      return why === undefined ? receiver.message(from, message) : drop(why);
     };
     const introduction = this.peerIdentities.get(from)?.header;
     if (this.delayMs === 0) this.clock.defer(deliver);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { isUint8Array } from 'node:util/types';
 import type { LogIndex, Message, ReplicaId, Term } from '@quorumkit/raft';
 import type { PeerReceiver, PeerTransport } from '../wire/transport/peer-transport.js';
 import { describeBehaviours, type TestRunner } from './describe-behaviours.js';
@@ -127,7 +128,7 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
     await b.close();
     a.send('b', heartbeat(1));
     b.send('a', heartbeat(1));
-    await turns(20);
+    for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
 
     assert.deepEqual(b.received, []);
   },
@@ -173,19 +174,9 @@ function append(requestId: number, prevLogIndex: number, datas: readonly Buffer[
 
 /** Converts binary data to plain arrays, so that a `Buffer` and a `Uint8Array` with the same bytes compare as equal. */
 function plain(value: unknown): unknown {
-  return JSON.parse(
-    JSON.stringify(value, (_, field: unknown) =>
-      isSerialisedBuffer(field) ? field.data : field instanceof Uint8Array ? [...field] : field,
-    ),
-  );
-}
-
-function isSerialisedBuffer(field: unknown): field is { readonly data: number[] } {
-  return typeof field === 'object' && field !== null && (field as { type?: unknown }).type === 'Buffer';
-}
-
-async function turns(count: number): Promise<void> {
-  for (let turn = 0; turn < count; turn++) await new Promise((resolve) => setImmediate(resolve));
+  const replace = (_: string, field: unknown): unknown => (isUint8Array(field) ? [...field] : field);
+  // The clone turns each `Buffer` into a `Uint8Array`, which has no `toJSON` method.
+  return JSON.parse(JSON.stringify(structuredClone(value), replace));
 }
 
 async function until(condition: () => boolean, what: string): Promise<void> {

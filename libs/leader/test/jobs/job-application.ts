@@ -3,7 +3,7 @@ import type { DynamicModule, NestApplicationOptions, Type } from '@nestjs/common
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
 import type { GroupOptions } from '../../src/group/options/group-options.js';
-import { SimulatedDisk } from '../../src/log-store/testing/simulated-disk.js';
+import { SimulatedDisk } from '../log-store/simulated-disk.js';
 import { InMemoryNetwork } from '../../src/testing/in-memory-network.js';
 import { ManualClock } from '../../src/testing/manual-clock.js';
 import { LeaderModule } from '../../src/nest/leader.module.js';

@@ -1,5 +1,5 @@
 import type { FileOps, WritableFile } from '../../src/log-store/file-ops.js';
-import { diskError } from '../../src/log-store/testing/simulated-disk.js';
+import { diskError } from '../../src/log-store/testing/faulty-file-ops.js';
 
 /**
  * File operations for a store whose crash is simulated within the test's process. `closeAll` closes the open files, as

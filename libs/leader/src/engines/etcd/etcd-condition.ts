@@ -29,9 +29,7 @@ export async function conditionOf(members: readonly EtcdMember[]): Promise<EtcdC
   // A member's `errors` also report a missing etcd leader. That condition resolves itself, so only alarms count.
   const alarms = found.flatMap(({ errors = [] }) => errors.filter((error) => error.includes('alarm:')));
   return {
-    refusals: [
-      ...new Set([...verdicts.flatMap(({ refusal: rejection = [] }) => rejection), ...alarms.map(describeAlarm)]),
-    ],
+    refusals: [...new Set([...verdicts.flatMap(({ refusal = [] }) => refusal), ...alarms.map(describeAlarm)])],
     advice: [...new Set(verdicts.flatMap(({ advice = [] }) => advice))],
   };
 }

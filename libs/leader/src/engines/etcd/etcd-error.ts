@@ -1,4 +1,5 @@
 import { type EtcdEndpoint, nameOf } from './etcd-address.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** The gRPC status codes that this engine distinguishes. etcd includes them in its JSON error responses. */
 export const grpcCodes = {
@@ -44,18 +45,18 @@ export class EtcdError extends Error {
 
 /** Creates the error for a response with an unsuccessful HTTP status. */
 export function rejectedCallError(status: number, text: string, context: EtcdErrorContext): EtcdError {
-  const { problem, code } = problemIn(text);
+  const fields = parseJsonFields(text);
+  const problem = String(fields['message'] ?? fields['error'] ?? text.trim()).slice(0, 300);
+  const code = typeof fields['code'] === 'number' ? fields['code'] : undefined;
   const advice = code === undefined && status === 404 ? noJsonInterface : adviceOn(problem, context);
   return new EtcdError(context.endpoint, `responded with ${status}: ${problem}${advice && `. ${advice}`}`, code);
 }
 
 /** Creates the error for a request that failed on every member. Members with the same problem share one sentence. */
 export function failureOfAll(failures: readonly EtcdError[]): Error {
-  const problems = [...new Set(failures.map(({ problem }) => problem))];
-  const descriptions = problems.map((problem) => {
-    const members = failures.filter((failure) => failure.problem === problem);
-    return `etcd at ${members.map(({ endpoint }) => nameOf(endpoint)).join(', ')} ${problem}`;
-  });
+  const descriptions = [...Map.groupBy(failures, ({ problem }) => problem)].map(
+    ([problem, members]) => `etcd at ${members.map(({ endpoint }) => nameOf(endpoint)).join(', ')} ${problem}`,
+  );
   return new Error(descriptions.join('; '), { cause: failures[0] });
 }
 
@@ -70,15 +71,6 @@ export function isStorageFull(problem: string): boolean {
 
 const noJsonInterface =
   'Its JSON gateway is not available: start etcd without --enable-grpc-gateway=false, and configure proxies to forward all paths under /v3/';
-
-function problemIn(text: string): { readonly problem: string; readonly code?: number } {
-  try {
-    const { error, message, code } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    return { problem: String(message ?? error ?? text).slice(0, 300), ...(typeof code === 'number' && { code }) };
-  } catch {
-    return { problem: text.trim().slice(0, 300) };
-  }
-}
 
 function adviceOn(problem: string, { username, keys }: EtcdErrorContext): string {
   if (isStorageFull(problem))

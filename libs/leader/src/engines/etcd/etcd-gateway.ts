@@ -130,19 +130,13 @@ export class EtcdGateway {
 }
 
 function secureContextOf({ caFile, certFile, keyFile }: EtcdTls = {}): SecureContext {
-  const pem = {
-    ...(caFile !== undefined && { ca: readOptionFile('tls.caFile', caFile) }),
-    ...(certFile !== undefined && { cert: readOptionFile('tls.certFile', certFile) }),
-    ...(keyFile !== undefined && { key: readOptionFile('tls.keyFile', keyFile) }),
-  };
+  const read = (option: string, file?: string): Buffer | undefined =>
+    file === undefined ? undefined : readOptionFile(`tls.${option}`, file);
+  const pem = { ca: read('caFile', caFile), cert: read('certFile', certFile), key: read('keyFile', keyFile) };
   try {
     return createSecureContext(pem);
   } catch (cause) {
-    throw new Error(
-      `The files in the tls option are not valid PEM certificates with a matching key: ${(cause as Error).message}`,
-      {
-        cause,
-      },
-    );
+    const problem = 'The files in the tls option are not valid PEM certificates with a matching key';
+    throw new Error(`${problem}: ${(cause as Error).message}`, { cause });
   }
 }

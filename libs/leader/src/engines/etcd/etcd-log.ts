@@ -62,7 +62,8 @@ export class EtcdLog implements SharedLog {
     if (rejections.length > 0) throw this.rejection(rejections);
     await this.begin();
     this.advice = advice;
-    this.watching ??= watchKey(this.gateway, this.keys.tail, () => this.wake(), this.ending.signal);
+    const changed = (): void => this.wakes.forEach((wake) => wake());
+    this.watching ??= watchKey(this.gateway, this.keys.tail, changed, this.ending.signal);
   }
 
   async append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
@@ -180,9 +181,5 @@ export class EtcdLog implements SharedLog {
 
   private rejection(problems: readonly string[]): SharedLogRefusedError {
     return new SharedLogRefusedError(`etcd at ${this.options.address.name}`, problems);
-  }
-
-  private wake(): void {
-    for (const wake of this.wakes) wake();
   }
 }

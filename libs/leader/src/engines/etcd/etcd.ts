@@ -69,23 +69,13 @@ export function etcd(urls: string | readonly string[] | undefined, options: Etcd
   const maxSnapshotBytes = parseSnapshotLimit(options, 256);
   if (credentials !== undefined) checkCredentials(credentials);
   // If one etcd member hangs, the leader must get a response from another one before its lease expires.
-  const timeoutMs = Math.min(leaseMs, callMs) / 4;
+  const hedgeAfterMs = Math.min(leaseMs, callMs) / 4;
+  const log = { address, prefix, callMs, callMsMax, hedgeAfterMs, credentials, tls, maxSnapshotBytes };
   return {
     kind: 'sharedLog',
     server: `etcd at ${address.name}`,
     leaseMs,
     leaseMsMax: leaseLimitOf(options),
-    open: (group) =>
-      new EtcdLog({
-        address,
-        prefix,
-        group,
-        callMs,
-        callMsMax,
-        hedgeAfterMs: timeoutMs,
-        credentials,
-        tls,
-        maxSnapshotBytes,
-      }),
+    open: (group) => new EtcdLog({ ...log, group }),
   };
 }

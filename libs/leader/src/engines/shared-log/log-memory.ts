@@ -95,10 +95,8 @@ export class LogMemory {
    */
   private compact(index: number): Mark | undefined {
     const term = this.entriesOf(index, index + 1)[0]?.term ?? this.lastTerm;
-    const mark = this.positions.markOf(index, term);
     this.entries = this.entriesOf(index + 1, this.lastIndex + 1);
-    this.positions.forget(index);
-    return mark;
+    return this.positions.compact(index, term);
   }
 
   /**

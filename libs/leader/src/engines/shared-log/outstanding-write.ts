@@ -14,9 +14,9 @@ const longestPauseMs = 200;
  */
 export class OutstandingWrite {
   private readonly bytes: Uint8Array;
-  private awaiting = true;
   private tries = 1;
-  private retryAt = Infinity;
+  /** When the record is resent. It is `Infinity` while a response is awaited. */
+  nextDeadline = Infinity;
 
   constructor(
     readonly slot: number,
@@ -36,20 +36,15 @@ export class OutstandingWrite {
     return { kind: 'append', slot, after: this.record.after, id, record: this.bytes, ...(options && { options }) };
   }
 
-  get nextDeadline(): number {
-    return this.awaiting ? Infinity : this.retryAt;
-  }
-
   unanswered(now: number): void {
-    this.awaiting = false;
-    this.retryAt = now + Math.min(longestPauseMs, firstPauseMs * 2 ** this.tries);
+    this.nextDeadline = now + Math.min(longestPauseMs, firstPauseMs * 2 ** this.tries);
     this.tries++;
   }
 
   /** Returns the call to retry, if a retry is due. */
   again(now: number): LogCall | undefined {
-    if (this.awaiting || now < this.retryAt) return undefined;
-    this.awaiting = true;
+    if (now < this.nextDeadline) return undefined;
+    this.nextDeadline = Infinity;
     return this.call;
   }
 }

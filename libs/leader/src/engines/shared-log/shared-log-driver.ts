@@ -41,6 +41,8 @@ type Blocker = 'quiesced' | 'unfit' | 'full' | 'outnumbered';
 export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> implements GroupDriver, SharedSnapshots {
   /** For reading only. Inputs go through `submit`. */
   readonly member: SharedLogMember;
+  /** A group without a member list cannot know whether it has other members. */
+  readonly isSole = false;
   private readonly presence: OwnPresence | undefined;
   private readonly advice: SlowCommitAdvice | undefined;
   private readonly blockers = new Set<Blocker>();
@@ -73,11 +75,6 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
 
   progress(): readonly PeerProgress[] {
     return [];
-  }
-
-  /** Always false, because a group without a member list cannot know whether it has other members. */
-  get isSole(): boolean {
-    return false;
   }
 
   leaderContactAgeMs(): number {
@@ -166,10 +163,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
   }
 
   private call(call: LogCall): void {
-    if (call.kind === 'saveSnapshot') {
-      void this.save(call);
-      return;
-    }
+    if (call.kind === 'saveSnapshot') return void this.save(call);
     const { clock, health } = this.ports;
     const kind = call.kind === 'append' ? 'write' : 'read';
     // A later read may return this member's own earlier write, which does not show that the server accepts writes again.

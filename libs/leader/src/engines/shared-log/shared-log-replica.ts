@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ReplicaId } from '@quorumkit/raft';
-import type { Clock, Timer } from '../../primitives/clock.js';
+import { type Clock, type Timer, within } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine, ServerSlowness } from '../../group/runtime/group-engine.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
@@ -107,13 +107,9 @@ export class SharedLogReplica implements GroupEngine {
     }
     const opening = this.beginOrRetry(host);
     if (needsStateAtStart === true) return opening;
-    await new Promise<void>((resolve, reject) => {
-      const limit = clock.setTimer(clock.now() + openWaitMs, () => {
-        this.health.responded('read', `opening the log has taken over ${openWaitMs} ms`, clock.now());
-        opening.catch((error: unknown) => host.failed(error));
-        resolve();
-      });
-      opening.finally(() => limit.cancel()).then(resolve, reject);
+    await within(clock, clock.now() + openWaitMs, opening, () => {
+      this.health.responded('read', `opening the log has taken over ${openWaitMs} ms`, clock.now());
+      opening.catch((error: unknown) => host.failed(error));
     });
   }
 

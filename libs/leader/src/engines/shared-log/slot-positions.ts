@@ -21,18 +21,14 @@ export class SlotPositions {
   }
 
   /**
-   * Returns the position (`Mark`) at which reading continues after a snapshot at `index`: the log slot that contains
-   * the following entry, or the last slot if there is no such entry yet.
+   * Forgets where the entries up to `index` are stored. Returns the position at which reading continues after a snapshot
+   * of them: the slot that contains the following entry, or the last slot if there is no such entry yet.
    */
-  markOf(index: number, term: number): Mark | undefined {
-    const position = this.positions.findLast(({ first }) => first <= index + 1);
-    return position && { index, term, slot: position.slot, after: position.after };
-  }
-
-  /** Forgets where the log entries up to and including `index` are stored. */
-  forget(index: number): void {
+  compact(index: number, term: number): Mark | undefined {
     const kept = this.positions.findLastIndex(({ first }) => first <= index + 1);
+    const position = this.positions[kept];
     if (kept > 0) this.positions = this.positions.slice(kept);
+    return position && { index, term, slot: position.slot, after: position.after };
   }
 
   clear(): void {

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import type { Clock } from '../../primitives/clock.js';
+import { type Clock, within } from '../../primitives/clock.js';
 import type { FitnessCheck } from './fitness.js';
 
 /** The maximum number of concurrent calls of a `@FitToLead` method, including timed-out calls that still run. */
@@ -50,19 +50,16 @@ export class FitnessCheckRunner {
   private begin(): Promise<UnfitReason | undefined> {
     const { name, run } = this.check;
     const { clock, timeoutMs } = this.settings;
-    const { promise: late, resolve } = Promise.withResolvers<UnfitReason>();
-    const timer = clock.setTimer(clock.now() + timeoutMs, () =>
-      resolve({ summary: `${name} did not return within ${timeoutMs} ms` }),
-    );
     this.inFlight++;
-    const settled = Promise.resolve()
+    const settled: Promise<UnfitReason | undefined> = Promise.resolve()
       .then(run)
       .then(
         (isFit) => (isFit ? undefined : { summary: `${name} returned false` }),
         (error: unknown) => ({ summary: `${name} failed`, error: reasonOf(error) }),
       )
       .finally(() => this.inFlight--);
-    return Promise.race([settled, late]).finally(() => timer.cancel());
+    const late = (): UnfitReason => ({ summary: `${name} did not return within ${timeoutMs} ms` });
+    return within(clock, clock.now() + timeoutMs, settled, late);
   }
 }
 

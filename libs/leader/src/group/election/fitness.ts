@@ -31,12 +31,10 @@ export class Fitness {
    */
   async unfitReason({ fresh = false, isPublic = false } = {}): Promise<string | undefined> {
     const checks = [...this.builtIn, ...this.checks];
-    const reasons = await Promise.all(checks.map((check) => this.runnerOf(check).unfitReason({ fresh })));
+    const newRunner = (check: FitnessCheck): FitnessCheckRunner => new FitnessCheckRunner(check, this.settings);
+    const runners = checks.map((check) => this.runners.getOrInsertComputed(check, newRunner));
+    const reasons = await Promise.all(runners.map((runner) => runner.unfitReason({ fresh })));
     const first = reasons.find((reason) => reason !== undefined);
     return isPublic || first?.error === undefined ? first?.summary : `${first.summary}: ${first.error}`;
-  }
-
-  private runnerOf(check: FitnessCheck): FitnessCheckRunner {
-    return this.runners.getOrInsertComputed(check, () => new FitnessCheckRunner(check, this.settings));
   }
 }

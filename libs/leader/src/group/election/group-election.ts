@@ -36,38 +36,20 @@ export class GroupElection extends Election {
 
   state(): ElectionState {
     const replica = this.replica();
-    if (replica?.status === undefined) {
-      const appliedIndex = replica?.state.appliedIndex ?? 0;
-      return {
-        group: this.group,
-        id: this.nodeId,
-        role: 'stopped',
-        term: 0,
-        leader: undefined,
-        leaderUrl: undefined,
-        serving: false,
-        lastLogIndex: 0,
-        lastLogTerm: 0,
-        commitIndex: 0,
-        appliedIndex,
-        transferringTo: undefined,
-      };
-    }
-    const { role, term, leader, lastLogIndex, lastLogTerm, commitIndex, transferringTo } = replica.running.status();
-    const serving = role === 'leader' && replica.leadership.isServing;
+    const status = replica?.status && replica.running.status();
     return {
       group: this.group,
-      id: replica.config.nodeId,
-      role,
-      term,
-      leader,
-      leaderUrl: this.urlOf(replica, leader),
-      serving,
-      lastLogIndex,
-      lastLogTerm,
-      commitIndex,
-      appliedIndex: replica.state.appliedIndex,
-      transferringTo,
+      id: replica && status ? replica.config.nodeId : this.nodeId,
+      role: status?.role ?? 'stopped',
+      term: status?.term ?? 0,
+      leader: status?.leader,
+      leaderUrl: replica?.members.find(({ id }) => id === status?.leader)?.url,
+      serving: status?.role === 'leader' && replica?.leadership.isServing === true,
+      lastLogIndex: status?.lastLogIndex ?? 0,
+      lastLogTerm: status?.lastLogTerm ?? 0,
+      commitIndex: status?.commitIndex ?? 0,
+      appliedIndex: replica?.state.appliedIndex ?? 0,
+      transferringTo: status?.transferringTo,
     };
   }
 
@@ -104,9 +86,5 @@ export class GroupElection extends Election {
     await replica.leadership.release();
     replica.stepDown(reason);
     replica.leadership.readmit();
-  }
-
-  private urlOf({ members }: GroupReplica, id: string | undefined): string | undefined {
-    return members.find((member) => member.id === id)?.url;
   }
 }

@@ -51,7 +51,12 @@ export class IdentityFile {
 
   /** Like `read`, but accepts the directory of any member. */
   async readAny(): Promise<FolderIdentity | undefined> {
-    return parse(await this.content());
+    try {
+      return parse((await this.files.read(this.path)).toString('utf8'));
+    } catch (error) {
+      if (systemCodeOf(error) === 'ENOENT') return undefined;
+      throw error;
+    }
   }
 
   /** Replaces the file, and resolves when the new content is durable. The caller must hold the directory's lock. */
@@ -69,23 +74,13 @@ export class IdentityFile {
   async idle(): Promise<void> {
     await this.latest;
   }
-
-  private async content(): Promise<string | undefined> {
-    try {
-      return (await this.files.read(this.path)).toString('utf8');
-    } catch (error) {
-      if (systemCodeOf(error) === 'ENOENT') return undefined;
-      throw error;
-    }
-  }
 }
 
 /**
  * An invalid file is treated as missing. That is safe, because it is written again and the group's id is also in the
  * log.
  */
-function parse(text: string | undefined): FolderIdentity | undefined {
-  if (text === undefined) return undefined;
+function parse(text: string): FolderIdentity | undefined {
   const { member, origin, groupId, bootId, url } = parseJsonFields(text);
   const imported = isGroupId(origin) ? { origin } : undefined;
   if (typeof member !== 'string') return imported;

@@ -10,7 +10,7 @@ import type { MemberOptions } from '../../primitives/member.js';
 import type { Outcome, ProposeOptions } from '../replicated-log/replicated-log.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
-import { type Clock, sleep } from '../../primitives/clock.js';
+import { settledBy, sleep } from '../../primitives/clock.js';
 
 /** How long a repeatable call waits before it is sent again. The leader may hang, and may have a successor by then. */
 const attemptMs = 2000;
@@ -96,7 +96,8 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
     if (leader !== undefined && attempts.size < attemptsInFlightMax) {
       const sent: Promise<void> = attempt(leader).finally(() => attempts.delete(sent));
       attempts.add(sent);
-      await (call.isRepeatable ? firstBefore(clock, Math.min(clock.now() + attemptMs, deadline), attempts) : sent);
+      const repeatAt = Math.min(clock.now() + attemptMs, deadline);
+      await (call.isRepeatable ? settledBy(clock, repeatAt, Promise.race(attempts)) : sent);
     }
     if (ended === undefined) await sleep(clock, retryMs, deadline);
   }
@@ -105,12 +106,4 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
   if (ended !== undefined && 'result' in ended) return ended.result;
   const cause = rejection ?? replica.slowness?.description;
   throw ended?.error ?? unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause });
-}
-
-/** Resolves when one of the attempts has ended, or at the time `at`. */
-function firstBefore(clock: Clock, at: number, attempts: Iterable<Promise<void>>): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = clock.setTimer(at, resolve);
-    void Promise.race(attempts).then(() => resolve(timer.cancel()));
-  });
 }

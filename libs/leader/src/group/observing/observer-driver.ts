@@ -20,6 +20,8 @@ export interface ObserverDriverPorts {
 
 /** Runs an observer: a process outside the group that polls a member for applied log entries and never votes. */
 export class ObserverDriver implements GroupDriver {
+  readonly isSole = false;
+  readonly unwrittenBytes = 0;
   private entries: readonly Entry[] = [];
   private lastIndex = 0;
   private lastTerm = 0;
@@ -74,16 +76,8 @@ export class ObserverDriver implements GroupDriver {
     return [];
   }
 
-  get isSole(): boolean {
-    return false;
-  }
-
   leaderContactAgeMs(): number {
     return this.ports.clock.now() - this.contactAt + this.seen.leaderContactAgeMs;
-  }
-
-  get unwrittenBytes(): number {
-    return 0;
   }
 
   start(): void {

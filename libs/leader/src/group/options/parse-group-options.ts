@@ -6,6 +6,7 @@ import type { GroupLimits, GroupOptions } from './group-options.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { isMemberId, isMemberPriority, memberUrlOf } from '../../primitives/member-rules.js';
 import { isSingleProcess } from './single-process.js';
+import { type Ranges, groupNameProblems, rangeProblems, withDefaults } from '../../primitives/option-checks.js';
 
 /** The options of one group after validation, with all defaults filled in. The object is frozen. */
 export interface GroupConfig {
@@ -30,7 +31,7 @@ export interface GroupConfig {
   readonly ports: Pick<GroupOptions, 'transport' | 'logStore' | 'clock' | 'decorate'>;
 }
 
-const limitRanges: Record<keyof GroupLimits, readonly [min: number, max: number, byDefault: number]> = {
+const limitRanges: Ranges<keyof GroupLimits> = {
   proposalsMax: [1, 1_000_000, 16_384],
   readsMax: [1, 10_000_000, 65_536],
   waitsMax: [1, 10_000_000, 65_536],
@@ -50,9 +51,7 @@ const limitRanges: Record<keyof GroupLimits, readonly [min: number, max: number,
   snapshotEveryBytes: [0, 64 * 1024 ** 3, 64 * 1024 * 1024],
 };
 
-export const defaultLimits = Object.fromEntries(
-  Object.entries(limitRanges).map(([name, [, , byDefault]]) => [name, byDefault]),
-) as Record<keyof GroupLimits, number>;
+export const defaultLimits = withDefaults(limitRanges);
 
 /** Validates a member list and returns its problems. The same rules apply to a group and to a `LeaderDirectory`. */
 export function membersProblems(members: readonly MemberOptions[]): string[] {
@@ -80,24 +79,14 @@ export function membersProblems(members: readonly MemberOptions[]): string[] {
   return problems;
 }
 
-function joiningOf({ joining }: GroupOptions): readonly MemberOptions[] {
-  return joining === undefined ? [] : [joining];
-}
-
 function choiceProblems(options: GroupOptions): string[] {
   const { joining, nodeId, members, engine, lead = true, onDamage = 'refuse', firstStart = 'ask' } = options;
   const problems: string[] = [];
-  for (const option of ['pauseJobs', 'measurements'] as const)
-    if (typeof (options[option] ?? false) !== 'boolean')
-      problems.push(`${option}: must be true or false, got ${JSON.stringify(options[option])}`);
-  if (typeof lead !== 'boolean') problems.push(`lead: must be true or false, got ${JSON.stringify(lead)}`);
-  if (
-    !lead &&
-    members.length === 1 &&
-    joining === undefined &&
-    engine?.kind !== 'sharedLog' &&
-    !isSingleProcess(engine)
-  )
+  const isAlone = members.length === 1 && joining === undefined;
+  const flags = { pauseJobs: options.pauseJobs ?? false, measurements: options.measurements ?? true, lead };
+  for (const [option, value] of Object.entries(flags))
+    if (typeof value !== 'boolean') problems.push(`${option}: must be true or false, got ${JSON.stringify(value)}`);
+  if (!lead && isAlone && engine?.kind !== 'sharedLog' && !isSingleProcess(engine))
     problems.push(
       'lead: false requires other members, or a log on PostgreSQL or etcd. Otherwise, no process would ever serve',
     );
@@ -107,27 +96,21 @@ function choiceProblems(options: GroupOptions): string[] {
     );
   if (!['refetch', 'refuse'].includes(onDamage))
     problems.push(`onDamage: must be 'refetch' or 'refuse', got ${JSON.stringify(onDamage)}`);
-  if (onDamage === 'refetch' && members.length === 1 && joining === undefined)
+  if (onDamage === 'refetch' && isAlone)
     problems.push("onDamage: 'refetch' requires other members. In a group of one, no other member has the data");
   if (!['ask', 'assumeNew'].includes(firstStart))
     problems.push(`firstStart: must be 'ask' or 'assumeNew', got ${JSON.stringify(firstStart)}`);
   return problems;
 }
 
-function limitsProblems(limits: GroupLimits): string[] {
-  return Object.entries(limitRanges).flatMap(([name, [min, max]]) => {
-    const value = limits[name as keyof GroupLimits];
-    const isValid = Number.isInteger(value) && value >= min && value <= max;
-    return isValid ? [] : [`limits.${name}: must be an integer from ${min} to ${max}, got ${value}`];
-  });
+/** Returns the heartbeat interval and the bounds of the election timeout. */
+function timesOf({ heartbeatIntervalMs, electionTimeoutMs }: GroupOptions): readonly [number, number, number] {
+  return [heartbeatIntervalMs ?? 100, ...(electionTimeoutMs ?? ([500, 1000] as const))];
 }
 
 function timingProblems(options: GroupOptions): string[] {
-  const problems: string[] = [];
-  const heartbeat = options.heartbeatIntervalMs ?? 100;
-  const [min, max] = options.electionTimeoutMs ?? [500, 1000];
-  if (!Number.isInteger(heartbeat) || heartbeat < 10 || heartbeat > 10_000)
-    problems.push(`heartbeatIntervalMs: must be an integer from 10 to 10000, got ${heartbeat}`);
+  const [heartbeat, min, max] = timesOf(options);
+  const problems = rangeProblems({ heartbeatIntervalMs: [10, 10_000, 100] }, { heartbeatIntervalMs: heartbeat });
   if (!(min >= 3 * heartbeat))
     problems.push(
       `electionTimeoutMs: the minimum must be at least 3 × heartbeatIntervalMs (${3 * heartbeat}), got ${min}: one late heartbeat would start elections`,
@@ -136,23 +119,10 @@ function timingProblems(options: GroupOptions): string[] {
   return problems;
 }
 
-/** Returns the heartbeat interval and election timeout. On PostgreSQL or etcd, both follow from the lease duration. */
-function timesOf({ engine, heartbeatIntervalMs, electionTimeoutMs }: GroupOptions): {
-  readonly heartbeatIntervalMs: number;
-  readonly electionTimeoutMs: readonly [number, number];
-} {
-  if (engine?.kind !== 'sharedLog')
-    return {
-      heartbeatIntervalMs: heartbeatIntervalMs ?? 100,
-      electionTimeoutMs: electionTimeoutMs ?? [500, 1000],
-    };
-  const { leaseMs } = engine;
-  return { heartbeatIntervalMs: Math.min(100, Math.floor(leaseMs / 10)), electionTimeoutMs: [leaseMs, 2 * leaseMs] };
-}
-
 function raftOptionsOf(options: GroupOptions, seed: number, problems: string[]): RaftOptions | undefined {
-  const { heartbeatIntervalMs, electionTimeoutMs } = timesOf(options);
-  const [electionTimeoutMinMs, electionTimeoutMaxMs] = electionTimeoutMs;
+  const leaseMs = options.engine?.kind === 'sharedLog' ? options.engine.leaseMs : undefined;
+  const [heartbeatIntervalMs, electionTimeoutMinMs, electionTimeoutMaxMs] =
+    leaseMs === undefined ? timesOf(options) : [Math.min(100, Math.floor(leaseMs / 10)), leaseMs, 2 * leaseMs];
   const given = options.engine?.kind === 'raft' ? options.engine.tuning : {};
   const tuning = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   try {
@@ -185,21 +155,20 @@ function raftOptionsOf(options: GroupOptions, seed: number, problems: string[]):
  * @throws InvalidOptionsError that lists all problems.
  */
 export function parseGroupOptions(options: GroupOptions & { readonly isClosed?: boolean }, seed: number): GroupConfig {
-  const limits = Object.freeze({ ...defaultLimits, ...options.limits });
+  const limits = Object.freeze(withDefaults(limitRanges, options.limits));
+  const all = [...options.members, ...(options.joining === undefined ? [] : [options.joining])];
   const problems = [
-    ...(/^[A-Za-z0-9_-]{1,64}$/.test(options.name)
-      ? []
-      : [`name: must be 1–64 characters from a-z A-Z 0-9 _ -, got ${JSON.stringify(options.name)}`]),
-    ...membersProblems([...options.members, ...joiningOf(options)]),
+    ...groupNameProblems('name', options.name),
+    ...membersProblems(all),
     ...choiceProblems(options),
     ...(options.dataDir.length > 0 || options.logStore !== undefined ? [] : ['dataDir: must be the path of a folder']),
     ...(options.auth === 'none' || typeof options.auth?.sign === 'function'
       ? []
       : ["auth: must be a CallAuthenticator or 'none'"]),
     ...timingProblems(options),
-    ...limitsProblems(limits),
+    ...rangeProblems(limitRanges, limits).map((problem) => `limits.${problem}`),
   ];
-  const self = [...options.members, ...joiningOf(options)].find((member) => member.id === options.nodeId);
+  const self = all.find((member) => member.id === options.nodeId);
   if (self === undefined)
     problems.push(
       `nodeId: ${JSON.stringify(options.nodeId)} is not one of the members (${options.members.map((member) => member.id).join(', ')})`,
@@ -220,19 +189,13 @@ export function parseGroupOptions(options: GroupOptions & { readonly isClosed?: 
     dataDir: options.dataDir,
     auth: options.auth,
     isClosed: options.isClosed === true,
-    onDamage:
-      options.members.length === 1 && options.joining === undefined ? 'refuse' : (options.onDamage ?? 'refetch'),
+    onDamage: all.length === 1 ? 'refuse' : (options.onDamage ?? 'refetch'),
     firstStart: options.firstStart ?? 'ask',
     isJoining: options.joining !== undefined,
     raft,
     sharedLog: options.engine?.kind === 'sharedLog' ? options.engine : undefined,
     isSingleProcess: isSingleProcess(options.engine),
     limits,
-    ports: {
-      ...(transport && { transport }),
-      ...(logStore && { logStore }),
-      ...(clock && { clock }),
-      ...(decorate && { decorate }),
-    },
+    ports: { transport, logStore, clock, decorate },
   });
 }

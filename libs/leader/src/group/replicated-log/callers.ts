@@ -1,7 +1,7 @@
 import type { AcceptedProposal, ReadAnswer, RejectedProposal } from '@quorumkit/raft/internal';
 import type { LeaderError, NotLeaderError } from '../../primitives/errors/leader-errors.js';
 import { rejectionError } from '../../primitives/errors/rejection-error.js';
-import { AppliedWaits } from './applied-waits.js';
+import { Waits } from './waits.js';
 import { Flights, type ProposalEnd } from './flights.js';
 import { ReadRounds } from './read-rounds.js';
 
@@ -22,12 +22,13 @@ export interface CallerSettings {
 export class Callers {
   readonly flights: Flights;
   readonly reads: ReadRounds;
-  readonly waits: AppliedWaits;
+  /** The callers that wait until the entry at an index has been applied. */
+  readonly waits: Waits<void>;
 
   constructor(private readonly settings: CallerSettings) {
     this.flights = new Flights(settings.now, settings.proposalEnded);
     this.reads = new ReadRounds(settings.readsMax);
-    this.waits = new AppliedWaits(settings.waitsMax);
+    this.waits = new Waits({ name: 'waitsMax', max: settings.waitsMax }, (index) => `index ${index} to be applied`);
   }
 
   get nextDeadline(): number {

@@ -95,10 +95,7 @@ export class CommittedFeed {
     const { subscriber } = follower;
     while (follower.next <= this.appliedIndex() && !subscriber.closed) {
       const first = driver.status().firstLogIndex;
-      if (follower.next < first) {
-        subscriber.error(new CompactedError(follower.next, first));
-        return;
-      }
+      if (follower.next < first) return subscriber.error(new CompactedError(follower.next, first));
       const end = Math.min(follower.next + entriesPerRead, this.appliedIndex() + 1);
       for (const entry of driver.entriesOf(follower.next, end)) {
         if (subscriber.closed) return;

@@ -12,7 +12,7 @@ describe('ReadRounds, which batches the leadership confirmations for linearizabl
       { index: 5, term: 2 },
       { index: 5, term: 2 },
     ]);
-    expect([rounds.size, rounds.start()]).toEqual([0, undefined]);
+    expect(rounds.start()).toBeUndefined();
   });
 
   it('does not add a reader to a running round, because that round may have been confirmed before the read began', async () => {

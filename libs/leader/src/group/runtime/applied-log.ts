@@ -8,9 +8,7 @@ import type { Callers } from '../replicated-log/callers.js';
 import { CommittedFeed } from '../replicated-log/committed-feed.js';
 import { SnapshotSchedule } from '../snapshots/snapshot-schedule.js';
 import { HeldParts } from '../snapshots/held-parts.js';
-import { PartPersistence } from '../snapshots/part-persistence.js';
 import type { GroupDriver } from './group-driver.js';
-import type { SnapshotPartsOfReplica } from './group-engine.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
 import type { SnapshotTaker, TakenSnapshot } from '../snapshots/snapshot-taking.js';
 
@@ -32,15 +30,14 @@ export class AppliedLog {
   readonly state: AppliedState;
   readonly applier: Applier;
   readonly feed: CommittedFeed;
-  readonly parts: SnapshotPartsOfReplica;
+  readonly parts: HeldParts;
   private readonly schedule: SnapshotSchedule;
   private readonly snapshots: SnapshotTaker;
 
   constructor(private readonly owner: AppliedLogOwner) {
     const { config, ports, user } = owner;
-    const held = new HeldParts();
-    this.parts = { held, persistence: new PartPersistence(held, () => ports.engine.partStore) };
-    this.state = new AppliedState(user.stateMachine, config.limits, owner.extensionState, held);
+    this.parts = new HeldParts(ports.engine);
+    this.state = new AppliedState(user.stateMachine, config.limits, owner.extensionState, this.parts);
     this.applier = new Applier(this.state, ports.clock, config.limits.applySliceMs, {
       applied: (entry, applied) => this.applied(entry, applied),
       progressed: () => this.progressed(),
@@ -61,7 +58,7 @@ export class AppliedLog {
 
   /** Initializes the state at startup from the stored snapshot. */
   recover(snapshot: Snapshot, parts: Parts): void {
-    this.parts.held.offer(parts);
+    this.parts.offer(parts);
     this.state.restore(snapshot);
     this.snapshots.recovered(snapshot);
   }
@@ -81,7 +78,7 @@ export class AppliedLog {
   /** Called when a snapshot has become durable, whether it was taken here or sent by the leader. */
   snapshotPersisted(): void {
     // Ignore a full disk, on which even a delete can fail. Unused snapshot parts are then deleted at the next start.
-    this.parts.persistence.tidy().catch((error: unknown) => isOutOfSpace(error) || this.snapshotFailed(error));
+    this.parts.tidy().catch((error: unknown) => isOutOfSpace(error) || this.snapshotFailed(error));
   }
 
   /** Ignores a snapshot failure if the replica has stopped, because it no longer needs snapshots. */
@@ -97,7 +94,7 @@ export class AppliedLog {
   }
 
   private progressed(): void {
-    this.owner.callers.waits.advance(this.state.appliedIndex);
+    this.owner.callers.waits.resolve(0, this.state.appliedIndex);
     this.feed.progressed();
     this.snapshots.takeIfDue();
     this.owner.progressed();

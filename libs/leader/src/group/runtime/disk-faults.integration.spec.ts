@@ -3,7 +3,7 @@ import { NotLeaderError } from '../../primitives/errors/leader-errors.js';
 import type { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
-import { keepNothing, SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
+import { keepNothing, SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import {
   type ClusterMember,

@@ -3,15 +3,9 @@ import type { GroupConfig } from '../options/parse-group-options.js';
 import type { Parts, PartStore } from '../../log-store/part-store.js';
 import type { GroupMember } from '../../primitives/member.js';
 import type { HeldParts } from '../snapshots/held-parts.js';
-import type { PartPersistence } from '../snapshots/part-persistence.js';
 import type { SnapshotTakerClass } from '../snapshots/snapshot-taking.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
 import type { ReplicaObserver } from './replica-observer.js';
-
-export interface SnapshotPartsOfReplica {
-  readonly held: HeldParts;
-  readonly persistence: PartPersistence;
-}
 
 /** The replica's state and callbacks that a `GroupEngine` uses. */
 export interface EngineHost {
@@ -26,7 +20,7 @@ export interface EngineHost {
    */
   opened(): void;
   /** Stores immutable chunks of state that snapshots refer to, so that each snapshot need not rewrite them. */
-  readonly parts: SnapshotPartsOfReplica;
+  readonly parts: HeldParts;
   /** Restores the snapshot with which the log begins. Called before any committed entry is delivered. */
   recover(snapshot: Snapshot, parts: Parts): void;
   /** Records the boot ids (unique per process start) of the members that bootstrapped the group with this one. */

@@ -92,7 +92,6 @@ export class GroupReplica {
       driver: () => this.driver,
       progressed: () => {
         extension.update?.();
-        user.applied?.();
         this.candidacy.reconsider();
       },
       failed: (error) => this.fail(error),
@@ -137,7 +136,7 @@ export class GroupReplica {
 
   /** Returns a named byte array (see `SnapshotParts`) of a snapshot that this replica may be sending to a member. */
   snapshotPart(name: string): Uint8Array | undefined {
-    return this.appliedLog.parts.held.find(name);
+    return this.appliedLog.parts.find(name);
   }
 
   get feed(): CommittedFeed {

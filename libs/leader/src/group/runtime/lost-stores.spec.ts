@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { ReplicaId, Term } from '@quorumkit/raft';
 import type { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
-import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import type { GroupMember } from '../../primitives/member.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { type ClusterMember, InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';

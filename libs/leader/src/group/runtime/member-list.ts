@@ -25,13 +25,9 @@ export class MemberList {
     this.source = source;
     this.members = Object.freeze(
       source.map(({ id, kind, priority, context }) =>
-        Object.freeze({ id, kind, priority, url: this.ownUrlOf(id) ?? context }),
+        Object.freeze({ id, kind, priority, url: this.first.find((own) => own.id === id)?.url ?? context }),
       ),
     );
     return true;
-  }
-
-  private ownUrlOf(id: string): string | undefined {
-    return this.first.find((member) => member.id === id)?.url;
   }
 }

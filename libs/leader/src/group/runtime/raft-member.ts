@@ -86,7 +86,7 @@ export class RaftMember implements GroupEngine {
       if (member === undefined) throw new Error(`${from} is not a member`);
       return fetchPart(member, name);
     };
-    return new MissingParts(host.parts.held, host.parts.persistence, {
+    return new MissingParts(host.parts, {
       fetch,
       maxSnapshotBytes: host.config.raft.maxSnapshotBytes,
       deliver: (from, request) => driver.message(from, request),

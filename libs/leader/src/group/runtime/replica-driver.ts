@@ -190,13 +190,9 @@ export class ReplicaDriver extends SerialDriver<Input> implements GroupDriver {
   // Sends the withheld messages whose disk write is now durable. The whole queue is scanned, because a heartbeat
   // response may depend on an earlier write than an append response ahead of it.
   private release(): void {
-    if (this.withheld.length === 0) return;
-    const waiting = this.withheld;
-    this.withheld = waiting.filter((envelope) => envelope.after > this.durableSequence);
-    if (this.withheld.length === waiting.length) return;
-    for (const envelope of waiting) {
-      if (envelope.after <= this.durableSequence) this.ports.transport.send(envelope);
-    }
+    const { withheld } = this;
+    this.withheld = withheld.filter(({ after }) => after > this.durableSequence);
+    for (const envelope of withheld) if (envelope.after <= this.durableSequence) this.ports.transport.send(envelope);
   }
 
   private get isQuiet(): boolean {

@@ -55,8 +55,6 @@ export interface ReplicaUser {
   /** The reason why this replica initially cannot serve as leader. By default, it can. */
   readonly reluctance?: Reluctance | undefined;
   readonly observer: ReplicaObserver;
-  /** Called when more entries have been applied. */
-  readonly applied?: () => void;
   /** Called when the replica has stopped because it can no longer uphold its guarantees. The process must end. */
   onFatal(error: Error): void;
 }

@@ -4,7 +4,7 @@ import type { TraceEvent } from '@quorumkit/raft';
 import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
 import { describeTrace } from '../../nest/hosting/trace-line.js';
 import type { FileLogStore } from '../../log-store/file-log-store.js';
-import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { LeaderMetrics } from '../../nest/monitoring/leader-metrics.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';

@@ -1,5 +1,5 @@
 import { DeadlineExceededError } from '../../primitives/errors/leader-errors.js';
-import type { Clock } from '../../primitives/clock.js';
+import { type Clock, within } from '../../primitives/clock.js';
 
 export class StatusWatch {
   private readonly listeners = new Set<() => void>();
@@ -23,20 +23,10 @@ export class StatusWatch {
    */
   async until(condition: () => boolean, deadline: number, what: string): Promise<void> {
     if (condition()) return;
-    await new Promise<void>((resolve, reject) => {
-      const stopListening = this.on(() => {
-        if (!condition()) return;
-        end();
-        resolve();
-      });
-      const timer = this.clock.setTimer(deadline, () => {
-        end();
-        reject(new DeadlineExceededError(what));
-      });
-      const end = (): void => {
-        timer.cancel();
-        stopListening();
-      };
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const stopListening = this.on(() => condition() && resolve());
+    await within(this.clock, deadline, promise, () => Promise.reject(new DeadlineExceededError(what))).finally(
+      stopListening,
+    );
   }
 }

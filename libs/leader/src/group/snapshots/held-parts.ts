@@ -1,6 +1,6 @@
 import type { SnapshotParts } from '../replicated-log/state-machine.js';
 import { partNameOf } from '../../log-store/part-name.js';
-import type { Parts } from '../../log-store/part-store.js';
+import type { PartStore, Parts } from '../../log-store/part-store.js';
 
 const partBytesMax = 64 * 1024 * 1024;
 const none: Parts = new Map();
@@ -8,13 +8,29 @@ const none: Parts = new Map();
 /**
  * Keeps snapshot parts (immutable byte arrays that are stored separately from a snapshot) in memory. A part stays while
  * the log or a transfer to a follower references a snapshot that uses it. Most parts are the state machine's own byte
- * arrays, not copies.
+ * arrays, not copies. If the engine has a `PartStore`, the files there follow the parts in memory.
  */
 export class HeldParts {
   private readonly partsOf = new WeakMap<Uint8Array, Parts>();
   private readonly names = new WeakMap<Uint8Array, string>();
   private snapshots: WeakRef<Uint8Array>[] = [];
   private offered = none;
+
+  constructor(private readonly engine: { readonly partStore?: PartStore | undefined } = {}) {}
+
+  get canSave(): boolean {
+    return this.engine.partStore !== undefined;
+  }
+
+  /** The parts must be durable before a snapshot that refers to them is stored. */
+  async save(parts: Parts): Promise<void> {
+    await this.engine.partStore?.save(parts);
+  }
+
+  /** Deletes the files that no snapshot in memory uses. The newest snapshot must be durable first. */
+  async tidy(): Promise<void> {
+    await this.engine.partStore?.retain(new Set(this.all().keys()));
+  }
 
   /** Returns the object that collects the separately stored byte arrays (parts) while a snapshot is written. */
   collect(): SnapshotParts & { readonly parts: Parts } {

@@ -5,7 +5,6 @@ import type { SnapshotRequest } from '@quorumkit/raft/internal';
 import { DrivenReplica } from '@quorumkit/raft/testing';
 import { HeldParts } from './held-parts.js';
 import { MissingParts } from './missing-parts.js';
-import { PartPersistence } from './part-persistence.js';
 import { partNameOf } from '../../log-store/part-name.js';
 
 const page = Buffer.from('a page that is full');
@@ -21,8 +20,8 @@ function follower(responses: readonly (Buffer | Error)[]) {
     save: async (parts: ReadonlyMap<string, Uint8Array>) => void saved.push(...parts.keys()),
     retain: async () => undefined,
   };
-  const held = new HeldParts();
-  const missing = new MissingParts(held, new PartPersistence(held, () => store), {
+  const held = new HeldParts({ partStore: store });
+  const missing = new MissingParts(held, {
     maxSnapshotBytes: 1_000_000,
     fetch: async () => {
       const response = rest.shift() ?? new Error('unexpected request');

@@ -3,7 +3,6 @@ import type { ReplicaId } from '@quorumkit/raft';
 import type { SnapshotRequest } from '@quorumkit/raft/internal';
 import { partsOf } from '../replicated-log/applied-state.js';
 import type { HeldParts } from './held-parts.js';
-import type { PartPersistence } from './part-persistence.js';
 import { partNameOf } from '../../log-store/part-name.js';
 import type { Parts } from '../../log-store/part-store.js';
 
@@ -43,7 +42,6 @@ export class MissingParts {
 
   constructor(
     private readonly held: HeldParts,
-    private readonly persistence: PartPersistence,
     private readonly owner: MissingPartsOwner,
   ) {}
 
@@ -115,10 +113,10 @@ export class MissingParts {
       parts.set(name, bytes);
       // Store each snapshot part immediately, so that an interrupted transfer resumes where it stopped.
       this.held.offer(parts);
-      await this.persistence.save(new Map([[name, bytes]]));
+      await this.held.save(new Map([[name, bytes]]));
     }
     // Save all snapshot parts again: some may have been deleted meanwhile because another snapshot replaced this one.
-    await this.persistence.save(parts);
+    await this.held.save(parts);
     return parts;
   }
 }

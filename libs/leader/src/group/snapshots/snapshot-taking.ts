@@ -5,7 +5,7 @@ import type { Applier } from '../replicated-log/applier.js';
 import type { SnapshotSchedule } from './snapshot-schedule.js';
 import type { Clock } from '../../primitives/clock.js';
 import type { GroupDriver } from '../runtime/group-driver.js';
-import type { SnapshotPartsOfReplica } from '../runtime/group-engine.js';
+import type { HeldParts } from './held-parts.js';
 import type { ReplicaObserver } from '../runtime/replica-observer.js';
 
 export interface TakenSnapshot {
@@ -15,7 +15,7 @@ export interface TakenSnapshot {
 
 export interface SnapshotTakingOwner {
   readonly observer: ReplicaObserver;
-  readonly parts: SnapshotPartsOfReplica;
+  readonly parts: HeldParts;
   readonly driver: () => GroupDriver | undefined;
   readonly applier: () => Applier;
   readonly taken: (taken: TakenSnapshot) => void;
@@ -53,8 +53,8 @@ export class SnapshotTaking implements SnapshotTaker {
 
   /** If the stored snapshot has no parts, as after an import, the next is taken early, to split it up. */
   recovered(snapshot: Snapshot): void {
-    const { persistence, held } = this.owner.parts;
-    this.schedule.restored(snapshot, { isWhole: persistence.isPossible && held.of(snapshot.data).size === 0 });
+    const { parts } = this.owner;
+    this.schedule.restored(snapshot, { isWhole: parts.canSave && parts.of(snapshot.data).size === 0 });
   }
 
   takeIfDue(): void {
@@ -66,7 +66,7 @@ export class SnapshotTaking implements SnapshotTaker {
   take(): void {
     const index = this.state.appliedIndex;
     const started = this.clock.now();
-    const data = this.state.snapshot({ keepsParts: this.owner.parts.persistence.isPossible });
+    const data = this.state.snapshot({ keepsParts: this.owner.parts.canSave });
     this.schedule.taken(index, data.length);
     this.owner.observer.snapshotTaken?.(this.clock.now() - started, data.length);
     this.saveAndSubmit({ index: index as LogIndex, data });
@@ -77,13 +77,10 @@ export class SnapshotTaking implements SnapshotTaker {
    * are durable. Parts are immutable, so entries can be applied while the parts are written.
    */
   private saveAndSubmit(taken: TakenSnapshot): void {
-    const parts = this.owner.parts.held.of(taken.data);
-    if (parts.size === 0) {
-      this.owner.taken(taken);
-      return;
-    }
+    const parts = this.owner.parts.of(taken.data);
+    if (parts.size === 0) return this.owner.taken(taken);
     this.saving = true;
-    this.owner.parts.persistence.save(parts).then(
+    this.owner.parts.save(parts).then(
       () => {
         this.saving = false;
         this.owner.taken(taken);

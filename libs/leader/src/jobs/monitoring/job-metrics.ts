@@ -100,32 +100,14 @@ export class JobMetrics {
           for (const name of group.jobs.unassigned) unassigned.set(labelsOf(group, name), 1);
       },
     });
-    const used: Gauge = new Gauge({
-      name: 'leader_job_schedules_used_ratio',
-      help: 'Share of the limit on pending schedules that is used',
-      labelNames: ['group', 'node'],
-      registers,
-      collect: () => {
-        used.reset();
-        for (const { config, jobs } of this.groups)
-          if (jobs.isUsed) used.set({ group: config.name, node: config.nodeId }, jobs.usedShare);
-      },
-    });
-    const waiting: Gauge = new Gauge({
-      name: 'leader_job_requests_waiting',
-      help: 'Stored job requests that no leader has applied yet',
-      labelNames: ['group', 'node'],
-      registers,
-      collect: async () => {
-        const groups = [...this.groups].filter(({ jobs }) => jobs.isUsed);
-        const counts = await Promise.all(groups.map(({ jobs }) => jobs.waitingRequests()));
-        waiting.reset();
-        for (const [offset, { config }] of groups.entries()) {
-          const count = counts[offset];
-          if (count !== undefined) waiting.set({ group: config.name, node: config.nodeId }, count);
-        }
-      },
-    });
+    this.groupGauge(
+      'leader_job_schedules_used_ratio',
+      'Share of the limit on pending schedules that is used',
+      (jobs) => jobs.usedShare,
+    );
+    this.groupGauge('leader_job_requests_waiting', 'Stored job requests that no leader has applied yet', (jobs) =>
+      jobs.waitingRequests(),
+    );
   }
 
   watch(group: WatchedGroup): void {
@@ -163,6 +145,21 @@ export class JobMetrics {
         });
       },
     });
+  }
+
+  private groupGauge(
+    name: string,
+    help: string,
+    read: (jobs: GroupJobs) => number | Promise<number | undefined>,
+  ): void {
+    const collect = async (): Promise<void> => {
+      const groups = [...this.groups].filter(({ jobs }) => jobs.isUsed);
+      const values = await Promise.all(groups.map(async ({ config, jobs }) => ({ config, value: await read(jobs) })));
+      gauge.reset();
+      for (const { config, value } of values)
+        if (value !== undefined) gauge.labels(config.name, config.nodeId).set(value);
+    };
+    const gauge = new Gauge({ name, help, labelNames: ['group', 'node'], registers: [this.registry], collect });
   }
 
   /**

@@ -8,15 +8,8 @@ import type { ScheduledCron } from './scheduled-method.js';
  */
 export function cronJobOf({ name, expression, options }: ScheduledCron, run: () => void | Promise<void>): CronJob {
   const { timeZone, utcOffset, threshold } = options;
-  const common = {
-    cronTime: expression,
-    onTick: run,
-    start: false,
-    name,
-    ...(threshold !== undefined && { threshold }),
-  };
+  const common = { cronTime: expression, onTick: run, start: false, name, threshold };
   if (timeZone !== undefined && utcOffset !== undefined)
     throw new RangeError('timeZone and utcOffset cannot both be set');
-  if (utcOffset !== undefined) return CronJob.from({ ...common, utcOffset });
-  return CronJob.from({ ...common, ...(timeZone !== undefined && { timeZone }) });
+  return CronJob.from(utcOffset === undefined ? { ...common, timeZone } : { ...common, utcOffset });
 }

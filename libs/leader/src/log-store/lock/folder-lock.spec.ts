@@ -4,7 +4,7 @@ import { StoreInUseError } from '../errors.js';
 import type { FileOps } from '../file-ops.js';
 import { FaultyFileOps } from '../testing/faulty-file-ops.js';
 import { seededRandom } from '../../../test/log-store/seeded-random.js';
-import { SimulatedDisk } from '../testing/simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { takeFolderLock } from './folder-lock.js';
 import type { FolderLock } from './folder-lock.js';
 import type { ProcessTable } from './process-table.js';

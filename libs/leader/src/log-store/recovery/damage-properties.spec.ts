@@ -6,7 +6,7 @@ import { StorageDamagedError } from '../errors.js';
 import type { FileLogStore } from '../file-log-store.js';
 import { partNameOf } from '../part-name.js';
 import type { Parts } from '../part-store.js';
-import { SimulatedDisk } from '../testing/simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 const part = Buffer.from('a part of the snapshot');

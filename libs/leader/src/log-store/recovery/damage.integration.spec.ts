@@ -6,7 +6,7 @@ import type { FileLogStore } from '../file-log-store.js';
 import { readSegmentHeader } from '../format/segment-header.js';
 import type { StoreTrace } from '../store-trace.js';
 import { describeState } from '../../../test/log-store/scripted-log.js';
-import { SimulatedDisk } from '../testing/simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 // These tests run thousands of scenarios, which takes seconds on an idle machine and much longer on a busy one.

@@ -7,7 +7,7 @@ import type { FileLogStore } from '../file-log-store.js';
 import type { FileOps } from '../file-ops.js';
 import type { StoreTrace } from '../store-trace.js';
 import { FaultyFileOps } from '../testing/faulty-file-ops.js';
-import { keepNothing, SimulatedDisk } from '../testing/simulated-disk.js';
+import { keepNothing, SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 const newId = 4711;

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { batch, run } from '../../testing/log-store-conformance.js';
 import type { FileLogStore } from '../file-log-store.js';
 import { FaultDisk } from './fault-disk.js';
-import { SimulatedDisk } from './simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 const folder = '/log';

@@ -36,24 +36,15 @@ export class FaultDisk {
   #failsSyncs = false;
   #syncDelayMs = 0;
   #holds = false;
-  #refusedWrites = 0;
-  #failedSyncs = 0;
-  #delayedSyncs = 0;
+  readonly #injected = { refusedWrites: 0, failedSyncs: 0, delayedSyncs: 0 };
 
   constructor({ beforeSync = () => undefined }: FaultDiskOptions = {}) {
     this.#beforeSync = beforeSync;
   }
 
   get counts(): FaultDiskCounts {
-    return {
-      refusedWrites: this.#refusedWrites,
-      failedSyncs: this.#failedSyncs,
-      delayedSyncs: this.#delayedSyncs,
-      unsyncedBytes: [...this.#heldOf].reduce(
-        (sum, [path, bytes]) => sum + (this.#syncedPaths.has(path) ? bytes : 0),
-        0,
-      ),
-    };
+    const unsyncedBytes = [...this.#syncedPaths].reduce((sum, path) => sum + (this.#heldOf.get(path) ?? 0), 0);
+    return { ...this.#injected, unsyncedBytes };
   }
 
   /** Wraps file operations so that they are subject to this disk's faults. */
@@ -120,17 +111,17 @@ export class FaultDisk {
     this.#bytesFree = Math.max(0, free - bytes);
     if (bytes <= free) return undefined;
     if (free > 0) return { kind: 'short', bytes: free };
-    this.#refusedWrites += 1;
+    this.#injected.refusedWrites += 1;
     return { kind: 'fail', code: 'ENOSPC' };
   }
 
   #syncFault(): Fault | undefined {
     if (this.#failsSyncs) {
-      this.#failedSyncs += 1;
+      this.#injected.failedSyncs += 1;
       return { kind: 'fail', code: 'EIO' };
     }
     if (this.#syncDelayMs === 0) return undefined;
-    this.#delayedSyncs += 1;
+    this.#injected.delayedSyncs += 1;
     return { kind: 'delay', until: new Promise((resolve) => setTimeout(resolve, this.#syncDelayMs)) };
   }
 }

@@ -1,19 +1,6 @@
 import type { FileOps, OpenFileOptions, WritableFile } from '../file-ops.js';
-import { diskError } from './simulated-disk.js';
 
-export type FileOperation =
-  | 'makeFolder'
-  | 'list'
-  | 'read'
-  | 'open'
-  | 'create'
-  | 'link'
-  | 'rename'
-  | 'remove'
-  | 'syncFolder'
-  | 'write'
-  | 'truncate'
-  | 'syncData';
+export type FileOperation = keyof FileOps | 'write' | 'truncate' | 'syncData';
 
 export interface FileCall {
   readonly operation: FileOperation;
@@ -147,4 +134,8 @@ export class FaultyFileOps implements FileOps {
         return run();
     }
   }
+}
+
+export function diskError(code: string, path: string): Error {
+  return Object.assign(new Error(`${code}: simulated, '${path}'`), { code });
 }

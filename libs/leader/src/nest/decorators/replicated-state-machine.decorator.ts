@@ -12,7 +12,5 @@ type StateMachineClass = abstract new (...args: never[]) => StateMachine<never, 
  * @param group - The group's name. Omit it if only one group is configured.
  */
 export function ReplicatedStateMachine(group?: string): (target: StateMachineClass) => void {
-  return applyDecorators(Injectable(), SetMetadata(stateMachineMetadata, { group })) as (
-    target: StateMachineClass,
-  ) => void;
+  return applyDecorators(Injectable(), SetMetadata(stateMachineMetadata, { group }));
 }

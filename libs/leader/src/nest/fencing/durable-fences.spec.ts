@@ -4,7 +4,7 @@ import { ImplausibleFenceError, InvalidOptionsError, StaleFenceError } from '../
 import { StorageDamagedError, StorageFailedError } from '../../log-store/errors.js';
 import type { FileOps } from '../../log-store/file-ops.js';
 import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
-import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
+import { SimulatedDisk } from '../../../test/log-store/simulated-disk.js';
 import { DurableFences } from './durable-fences.js';
 
 const path = join('/data/fences.json');

@@ -8,7 +8,7 @@ import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import { replaceFileAgain } from '../../log-store/replace-file.js';
 import { systemCodeOf, withStorageErrors } from '../../log-store/storage-errors.js';
 import type { FenceStore } from './fence-store.js';
-import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
+import { SeenTerms, termJumpMaxDefault } from './seen-terms.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** The content of the file: the highest term of each group, and a CRC-32 of those terms. */
@@ -40,17 +40,14 @@ export interface DurableFencesOptions {
  */
 export class DurableFences implements FenceStore {
   private durable: ReadonlyMap<string, number>;
-  private readonly seen: Map<string, number>;
   private writing: Promise<void> | undefined;
 
   private constructor(
     private readonly path: string,
     private readonly files: FileOps,
-    private readonly termJumpMax: number,
-    highest: ReadonlyMap<string, number>,
+    private readonly seen: SeenTerms,
   ) {
-    this.durable = highest;
-    this.seen = new Map(highest);
+    this.durable = new Map(seen);
   }
 
   /**
@@ -70,24 +67,17 @@ export class DurableFences implements FenceStore {
     if (problems.length > 0) throw new InvalidOptionsError('DurableFences', problems);
     const path = join(folder, 'fences.json');
     const disk = withStorageErrors(files);
-    return new DurableFences(path, disk, termJumpMax, await readFences(path, disk));
+    return new DurableFences(path, disk, new SeenTerms(termJumpMax, await readFences(path, disk)));
   }
 
   async admit(fence: Fence): Promise<void> {
-    const { group, term } = fence;
-    this.reject(fence);
-    // Record the term before it is durable, so that calls with a lower term are rejected from now on.
-    this.seen.set(group, term);
-    while (term > (this.durable.get(group) ?? 0)) await (this.writing ??= this.write());
-    this.reject(fence);
+    this.seen.admit(fence);
+    while (fence.term > (this.durable.get(fence.group) ?? 0)) await (this.writing ??= this.write());
+    this.seen.admit(fence);
   }
 
   highest(group: string): number {
     return this.seen.get(group) ?? 0;
-  }
-
-  private reject(fence: Fence): void {
-    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
   }
 
   private async write(): Promise<void> {

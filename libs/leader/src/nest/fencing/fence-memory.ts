@@ -1,6 +1,6 @@
 import type { Fence } from '../../group/election/election.js';
 import type { FenceStore } from './fence-store.js';
-import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
+import { SeenTerms } from './seen-terms.js';
 
 /**
  * Remembers the highest term seen for each group in memory only, so the first call after a restart sets it again. It is
@@ -8,18 +8,16 @@ import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
  * restart.
  */
 export class FenceMemory implements FenceStore {
-  private readonly seen = new Map<string, number>();
-  private readonly termJumpMax: number;
+  private readonly seen: SeenTerms;
 
   /** @param options - See `FencesModuleOptions`. */
-  constructor({ termJumpMax = termJumpMaxDefault }: { readonly termJumpMax?: number } = {}) {
-    this.termJumpMax = termJumpMax;
+  constructor({ termJumpMax }: { readonly termJumpMax?: number } = {}) {
+    this.seen = new SeenTerms(termJumpMax);
   }
 
   /** @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceStore`. */
   admit(fence: Fence): void {
-    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
-    this.seen.set(fence.group, fence.term);
+    this.seen.admit(fence);
   }
 
   highest(group: string): number {

@@ -62,9 +62,8 @@ export class FenceGuard implements CanActivate, NestInterceptor, OnModuleInit {
       context.getHandler(),
       context.getClass(),
     ]);
-    const value = context.switchToHttp().getRequest<{ readonly headers: Record<string, unknown> }>().headers[
-      fenceHeader
-    ];
+    const { headers } = context.switchToHttp().getRequest<{ readonly headers: Record<string, unknown> }>();
+    const value = headers[fenceHeader];
     const fence = typeof value === 'string' ? parseFence(value) : undefined;
     if (fence?.group === group) return fence;
     throw problemException(400, `The header X-Fence: ${group};<term> is required; nothing was done.`);

@@ -2,7 +2,7 @@ import type { Fence } from '../../group/election/election.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { StorageFailedError } from '../../log-store/errors.js';
 import type { FenceStore } from './fence-store.js';
-import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
+import { SeenTerms } from './seen-terms.js';
 
 /**
  * Stores the highest fencing term seen for each group in PostgreSQL or etcd, for processes that have no disk. All
@@ -14,8 +14,7 @@ import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
  * other's term.
  */
 export class SharedFences implements FenceStore {
-  /** For each group, the highest term that this process has seen. Lower terms are rejected. */
-  private readonly seen = new Map<string, number>();
+  private readonly seen = new SeenTerms();
   /** For each group, the highest term that is known to be stored in PostgreSQL or etcd. */
   private readonly stored = new Map<string, number>();
   private readonly exchanges = new Map<string, Promise<void>>();
@@ -33,19 +32,13 @@ export class SharedFences implements FenceStore {
   async admit(fence: Fence): Promise<void> {
     const { group, term } = fence;
     while (!this.stored.has(group)) await this.exchange(group);
-    this.reject(fence);
-    // Record the term before the database has stored it, so that calls with a lower term are rejected from now on.
-    this.seen.set(group, term);
+    this.seen.admit(fence);
     while (term > (this.stored.get(group) ?? 0)) await this.exchange(group);
-    this.reject(fence);
+    this.seen.admit(fence);
   }
 
   highest(group: string): number {
     return this.seen.get(group) ?? 0;
-  }
-
-  private reject(fence: Fence): void {
-    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: termJumpMaxDefault });
   }
 
   /** Synchronizes the group's highest term with the database. Concurrent callers share the request in flight. */

@@ -67,10 +67,8 @@ export class LeaderHealthIndicator {
    * waiting to be applied on a ready replica, and defaults to 1000.
    */
   check(options: { readonly group?: string; readonly lagMax?: number } = {}): readonly GroupHealth[] {
-    const groups =
-      options.group === undefined
-        ? this.groups.all
-        : this.groups.all.filter(({ config }) => config.name === options.group);
+    const { group: name } = options;
+    const groups = this.groups.all.filter(({ config }) => name === undefined || config.name === name);
     return groups.map((group) => healthOf(group, options.lagMax));
   }
 

@@ -1,40 +1,31 @@
 import type { LeaderError } from './leader-errors.js';
 
+const statuses: Readonly<Record<LeaderError['code'], number>> = {
+  IMPLAUSIBLE_FENCE: 400,
+  INVALID_JOB_REQUEST: 400,
+  UNKNOWN_JOB: 404,
+  TRANSFER_FAILED: 409,
+  MEMBERSHIP_REFUSED: 409,
+  MEMBER_IN_USE: 409,
+  GROUP_EXISTS: 409,
+  JOB_REFUSED: 409,
+  STALE_FENCE: 412,
+  NOT_LEADER: 421,
+  APPLY_FAILED: 422,
+  KEY_REUSED: 422,
+  BACKPRESSURE: 429,
+  INVALID_OPTIONS: 500,
+  NO_LEADER: 503,
+  PROPOSAL_REJECTED: 503,
+  GROUP_STOPPED: 503,
+  INDETERMINATE: 504,
+  DEADLINE_EXCEEDED: 504,
+};
+
 /**
  * Returns the HTTP status code that corresponds to a `LeaderError`, such as 421 for a `NotLeaderError`. Use it in a
  * custom exception filter.
  */
 export function leaderErrorStatus(error: Pick<LeaderError, 'code'>): number {
-  switch (error.code) {
-    case 'NOT_LEADER':
-      return 421;
-    case 'NO_LEADER':
-    case 'PROPOSAL_REJECTED':
-    case 'GROUP_STOPPED':
-      return 503;
-    case 'TRANSFER_FAILED':
-    case 'MEMBERSHIP_REFUSED':
-    case 'MEMBER_IN_USE':
-    case 'GROUP_EXISTS':
-    case 'JOB_REFUSED':
-      return 409;
-    case 'UNKNOWN_JOB':
-      return 404;
-    case 'APPLY_FAILED':
-    case 'KEY_REUSED':
-      return 422;
-    case 'INDETERMINATE':
-    case 'DEADLINE_EXCEEDED':
-      return 504;
-    case 'BACKPRESSURE':
-      return 429;
-    case 'STALE_FENCE':
-      return 412;
-    case 'IMPLAUSIBLE_FENCE':
-    case 'INVALID_JOB_REQUEST':
-      return 400;
-    case 'INVALID_OPTIONS':
-    default:
-      return 500;
-  }
+  return statuses[error.code] ?? 500;
 }

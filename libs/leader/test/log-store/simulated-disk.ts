@@ -1,6 +1,7 @@
 import { basename, dirname, sep } from 'node:path';
-import type { ProcessIdentity, ProcessTable } from '../lock/process-table.js';
-import type { FileOps, OpenFileOptions, WritableFile } from '../file-ops.js';
+import type { ProcessIdentity, ProcessTable } from '../../src/log-store/lock/process-table.js';
+import { diskError } from '../../src/log-store/testing/faulty-file-ops.js';
+import type { FileOps, OpenFileOptions, WritableFile } from '../../src/log-store/file-ops.js';
 
 /** The content of one file, both in the page cache (`cached`) and on the physical disk (`synced`). */
 interface Inode {
@@ -237,8 +238,4 @@ export class SimulatedDisk implements FileOps {
       close: async () => undefined,
     };
   }
-}
-
-export function diskError(code: string, path: string): Error {
-  return Object.assign(new Error(`${code}: simulated, '${path}'`), { code });
 }
