@@ -318,7 +318,8 @@ const reminders = (count: number, job = 'mail'): JobRequest[] =>
       ),
     ]);
     const owner = await start(url);
-    await until('the column', () => admin.query(`SELECT xid FROM ${inbox}`), 60_000);
+    const columns = `SELECT count(*) FROM pg_attribute WHERE attrelid = '${inbox}'::regclass AND attname = 'xid'`;
+    await until('the column', async () => (await valueOf(admin, columns)) === 1, 60_000);
     await until('the run', () => owner.runs.includes('bob'));
   });
 
