@@ -34,7 +34,7 @@ const rules: { rule: string; mode: string; bug: PlantedBug; violation: string }[
     rule: 'a route serves only what it produced',
     mode: 'default',
     bug: ['interceptor/route-survey.js', 'number: ++routeCount', 'number: 0'],
-    violation: '[foreign value] a route with key and a route with key',
+    violation: '[foreign value] a route whose key replaces the URL and a route whose key replaces the URL',
   },
   {
     rule: 'the key includes the arguments',

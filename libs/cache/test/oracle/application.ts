@@ -126,6 +126,7 @@ function decoratorsOf({ collection, reusesKey }: Reader, path: Path): MethodDeco
   const own = isNested(path) && !reusesKey ? `${collection}-route` : collection;
   const cached = Cached({
     ...(route.hasKey && { key: ({ id }) => `${own}/${id}` }),
+    ...(route.ignoresUrl && { ignoreHeaders: ['*'] }),
     ...(route.callerIn === 'user' && { scope: 'private', user: callerOf }),
     ...(route.callerIn === 'inputs' && { inputs: callerOf }),
     ...(route.callerIn === 'header' ? { inputs: () => [] } : route.callerIn && { ignoreHeaders: ['x-caller'] }),

@@ -5,6 +5,7 @@ export type Service = (typeof services)[number];
 /** A route with `@Cached`. Its responses depend on the caller and the language. */
 export interface Route {
   readonly hasKey?: true;
+  readonly ignoresUrl?: true;
   /** What checks the caller's permission: a guard, a later interceptor, a pipe, or a decorator above `@Cached`. */
   readonly check?: 'guard' | 'interceptor' | 'pipe' | 'copies metadata' | 'drops metadata' | 'changes arguments';
   /** The only thing that distinguishes the callers. By default, both a header in the key and an argument do. */
@@ -15,6 +16,7 @@ export interface Route {
 export const routes = {
   'a route': {},
   'a route with key': { hasKey: true },
+  'a route whose key replaces the URL': { hasKey: true, ignoresUrl: true },
   'a private route with key': { hasKey: true, callerIn: 'user' },
   'a guarded route with key': { hasKey: true, check: 'guard' },
   'a wrapped route': { check: 'copies metadata' },
@@ -67,6 +69,7 @@ const alone: Path[] = [
 // prettier-ignore
 const withOneKey: Path[][] = [
   [['a route with key'], ['a route with key']],
+  [['a route whose key replaces the URL'], ['a route whose key replaces the URL']],
   [['a route with key'], ['a request', 'wrap']],
   [['a route with key'], ['a request', 'cache-aside']],
   [['a route with key'], ['a request', "cache-manager's wrap"]],
