@@ -109,7 +109,10 @@ export class ContainerEngine {
     const background = adapted === script ? '' : `(${cleanup}) >/dev/null 2>&1 &`;
     const command = ['sh', '-c', `exec </dev/null\n${background}\n${docker}\n${withMountedInput(adapted)}`];
     const [program, ...there] = this.network.commandOn(this.machine, command);
-    return (await run(program, there, { cwd, env: this.env, maxBuffer: outputBytesMax })).stdout;
+    const { stdout } = await run(program, there, { cwd, env: this.env, maxBuffer: outputBytesMax }).catch(
+      (cause: Error & { stdout: string }) => Promise.reject(new Error(`${cause.message}\n${cause.stdout}`, { cause })),
+    );
+    return stdout;
   }
 
   async stop(): Promise<void> {
