@@ -7,6 +7,7 @@ import type { JobRun } from '../../src/jobs/job-views.js';
 import { LeaderJob } from '../../src/jobs/nest/leader-job.decorator.js';
 import { LeaderJobs } from '../../src/jobs/nest/leader-jobs.js';
 import { RequestInbox } from '../../src/jobs/requests/request-inbox.js';
+import { LeaderGroups } from '../../src/nest/hosting/leader-groups.js';
 import type { SoleGroupOptions } from '../../src/nest/leader-module-options.js';
 import { LeaderModule } from '../../src/nest/leader.module.js';
 import { freePort } from '../../src/testing/free-port.js';
@@ -59,8 +60,10 @@ export async function start(url: string | undefined, options: Partial<SoleGroupO
   await app.init();
   const jobs = app.get(LeaderJobs);
   await until('the handler is recorded', async () => (await jobs.list()).length > 0);
-  /** Lets an ordinary run pass through the scheduler, after which every earlier request has had its effect. */
+  /** Returns the runs, once every committed request has been applied and a later run has passed through the scheduler. */
   const settled = async (): Promise<string[]> => {
+    // A call in the request log overtakes the inbox's rows for other schedules.
+    await until('no request waits', async () => (await app.get(LeaderGroups).find()?.jobs.waitingRequests()) === 0);
     await jobs.schedule('mail', { id: 'last', at: now() });
     await until('the last run', () => runs.includes('last'));
     runs.splice(runs.indexOf('last'), 1);
