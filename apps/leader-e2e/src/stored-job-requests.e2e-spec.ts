@@ -44,7 +44,9 @@ for (const [engine, isInstalled, startServer] of engines) {
       worker.signal('SIGCONT');
       const outcomes = async () =>
         ((await call('history')) as JobRow[]).map(({ id, outcome, reason }) => `${id} ${reason ?? outcome}`).sort();
-      await fleet.until('all runs have ended', async () => !/waiting|running/.test((await outcomes()).join()));
+      // A run that has not started has no row yet.
+      const ended = async () => (await outcomes()).filter((outcome) => !/waiting|running/.test(outcome));
+      await fleet.until('all runs have ended', async () => (await ended()).length >= ids.length);
 
       expect({ unscheduled, unknown, cancelled }).toEqual({ unscheduled: true, unknown: false, cancelled: true });
       expect(await outcomes()).toEqual([
