@@ -59,8 +59,9 @@ export interface RunOptions extends JobTargetOptions {
  * A method that changes a job resolves when the change is durable. It is safe to repeat the call after an
  * `IndeterminateError`, provided that a repeated `run` has the same `key`.
  *
- * The calls of one process take effect in the order in which it made them, even if it does not await each one. Every
- * method accepts the option `group`, which is required if two groups have a job with the same name.
+ * The calls of one process take effect in the order in which it made them, even if it does not await each one. On
+ * PostgreSQL, calls that concern different schedules have no order. Every method accepts the option `group`, which is
+ * required if two groups have a job with the same name.
  *
  * On PostgreSQL and etcd, a request is stored on the server. It takes effect as of that time, and before the leader
  * calls the method for any start that it records later. The call waits for the leader's result. It resolves without one
