@@ -47,7 +47,7 @@ export async function start(url: string | undefined, options: Partial<SoleGroupO
   const leader = LeaderModule.forRoot({
     nodeId: id,
     members: [{ id, url: `http://${id.replace('member-', '127.0.0.1:')}` }],
-    ...(url !== undefined && { engine: postgres(url, { callMs: 30_000 }) }),
+    ...(url !== undefined && { engine: postgres(`${url}?application_name=${id}`, { callMs: 30_000 }) }),
     limits: { deadlineMs: 30_000 },
     logger: { log: () => undefined, warn: note, error: note },
     metrics: false,
@@ -55,8 +55,15 @@ export async function start(url: string | undefined, options: Partial<SoleGroupO
   });
   const app = await Test.createTestingModule({ imports: [(module ?? leader) as never], providers: [Mail] }).compile();
   let closed: Promise<void> | undefined;
-  const stop = () => (closed ??= app.close());
-  afterTest(stop);
+  const close = () => (closed ??= app.close());
+  afterTest(close);
+  /** Also waits for the instance's sessions, because the server still runs a statement whose client has disconnected. */
+  const stop = async (): Promise<void> => {
+    await close();
+    const admin = await clientOf(server.url);
+    const sessions = () => admin.query('SELECT FROM pg_stat_activity WHERE application_name = $1', [id]);
+    await until('the sessions have ended', async () => (await sessions()).rowCount === 0);
+  };
   await app.init();
   const jobs = app.get(LeaderJobs);
   await until('the handler is recorded', async () => (await jobs.list()).length > 0);
