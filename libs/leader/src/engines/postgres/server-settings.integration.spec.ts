@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { Client } from 'pg';
 import { hasPostgres, program, startPostgres, startStandby, type TestServer, until } from '@toystore/harness';
 import { postgres, type PostgresOptions } from './index.js';
+import { afterTest } from '../../../test/after-test.js';
 import { openingResult } from '../../../test/postgres/opening-result.js';
 
 (hasPostgres ? describe : describe.skip)(
@@ -47,14 +48,13 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
     });
 
     it('keeps its connections, regardless of the timeouts that are configured for the role', async () => {
-      await admin.query(
-        `ALTER ROLE app SET idle_session_timeout = '100ms'; ALTER ROLE app SET statement_timeout = '1s'`,
-      );
+      await admin.query(`ALTER ROLE app SET idle_session_timeout = '3s'; ALTER ROLE app SET statement_timeout = '1s'`);
+      afterTest(() => admin.query('ALTER ROLE app RESET ALL'));
       const log = postgres(server.url.replace('test@', 'app@')).open('idle');
       await log.open();
       const idle = async (): Promise<number> => {
         const { rowCount } = await admin.query(
-          `SELECT FROM pg_stat_activity WHERE usename = 'app' AND state_change < now() - interval '300 ms'`,
+          `SELECT FROM pg_stat_activity WHERE usename = 'app' AND state_change < now() - interval '3500 ms'`,
         );
         return rowCount ?? 0;
       };

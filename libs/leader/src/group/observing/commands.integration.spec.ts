@@ -245,7 +245,7 @@ for (const [name, isInstalled, start] of [
       it('can read and propose commands, and leaves leadership to the running application', async () => {
         const [member] = (await membersOf('a')) as [MemberOptions];
         const instance = (id: string): DynamicModule =>
-          appModule(id, [{ ...member, id }], { engine: engineAt(server.url) });
+          appModule(id, [{ ...member, id }], { engine: engineAt(server.url, { leaseMs: 5000 }) });
         const application = await listen(instance('a'), member);
         await leaderOf([application]);
         await logOf(application).propose({ add: 1 });
