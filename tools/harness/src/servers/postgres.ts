@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -17,7 +17,7 @@ const programs = {
 export const hasPostgres = programs.postgres !== undefined && programs.initdb !== undefined;
 
 export interface PostgresSetup {
-  /** PostgreSQL settings, each in the form `name=value`. */
+  /** Lines for `postgresql.conf`, such as `fsync=off`. A standby inherits them. */
   readonly settings?: readonly string[];
   /** The language of the server's messages, such as `de`. */
   readonly language?: string;
@@ -82,9 +82,9 @@ async function startPostgresOn(
   const data = createDataIn(folder, make);
   const rules = join(data, 'pg_hba.conf');
   if (access.length > 0) writeFileSync(rules, [...access, readFileSync(rules, 'utf8')].join('\n'));
+  appendFileSync(join(data, 'postgresql.conf'), settings.map((line) => `${line}\n`).join(''));
   const port = await freePort();
   const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', folder];
-  for (const setting of settings) args.push('-c', setting);
   // With any locale other than C, the server takes the language of its messages from the environment.
   if (language !== undefined) args.push('-c', 'lc_messages=C.UTF-8');
   const env = { ...process.env, ...(language && { LANGUAGE: language }) };
