@@ -126,7 +126,7 @@ export class TestBed {
     this.url = this.urlOf('app');
     // Otherwise, a suite writes a gigabyte to the disk, and a standby copies the databases of all earlier tests.
     // A database that cannot be dropped, such as one with a subscription, is removed with the server.
-    this.onClose(() => runOnce(server.url, `drop database ${database} with (force)`).catch(() => undefined));
+    this.onClose(() => runOnce(server.url, `drop database ${database}`).catch(() => undefined));
     this.pool = this.newPool();
   }
 

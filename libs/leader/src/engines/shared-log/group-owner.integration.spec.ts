@@ -126,6 +126,8 @@ function recorded(text: string): Promise<unknown> {
   afterAll(() => ((process.argv[1] = script), server?.dispose()));
   beforeEach(async () => {
     await run(`CREATE DATABASE shop${++database}`);
+    // Otherwise, a test that drops its database waits for a checkpoint that syncs those of all earlier tests.
+    afterTest(() => run(`DROP DATABASE shop${database}`).catch(() => undefined));
     jest.spyOn(owner, 'update').mockImplementation(function (this: { application: Application }, change: unknown) {
       return this.application.program?.packageName.startsWith('old') ? Promise.resolve() : update.call(this, change);
     } as never);

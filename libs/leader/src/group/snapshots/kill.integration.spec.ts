@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir } from 'node:fs/promises';
+import { readdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { temporaryFolder } from '../../../test/after-test.js';
@@ -15,7 +15,12 @@ beforeEach(async () => {
   folder = await temporaryFolder('diary-');
 });
 
-/** Runs a child process until it has acknowledged `notes` writes, kills it, and returns what it printed. */
+const partFiles = (): number => readdirSync(folder).filter((name) => name.endsWith('.part')).length;
+
+/**
+ * Runs a child process until it has acknowledged `notes` writes and has several snapshot files, which lag behind on a
+ * slow disk. Then kills it, and returns what it printed.
+ */
 async function writeUntilKilled(notes: number): Promise<{ readonly found: string; readonly acknowledged: number }> {
   const args = nodeArguments('state-machines/diary-process.ts', folder);
   const { NODE_OPTIONS: _, ...env } = process.env;
@@ -25,7 +30,7 @@ async function writeUntilKilled(notes: number): Promise<{ readonly found: string
   for await (const line of createInterface({ input: child.stdout })) {
     lines.push(line);
     // Keep reading after the kill, to get the lines that the process printed before it died.
-    if (lines.length > notes) child.kill('SIGKILL');
+    if (lines.length > notes && partFiles() > 5) child.kill('SIGKILL');
   }
   expect(await exited).toEqual([null, 'SIGKILL']);
   const [opened = ''] = lines;
@@ -46,7 +51,7 @@ describe('a replica that is repeatedly killed with SIGKILL while it writes snaps
       }
 
       expect(acknowledged).toBeGreaterThanOrEqual(261);
-      expect((await readdir(folder)).filter((name) => name.endsWith('.part')).length).toBeGreaterThan(5);
+      expect(partFiles()).toBeGreaterThan(5);
     },
     timeoutMs,
   );
