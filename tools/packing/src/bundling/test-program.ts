@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -15,7 +16,9 @@ const folder = fileURLToPath(new URL('../../../../node_modules/.cache/test-progr
  * @param release - A folder with the `@quorumkit` packages to use instead of this checkout's. It receives the bundle.
  */
 export async function bundleTestProgram(program: URL, release = ''): Promise<string> {
-  const file = join(release || folder, `${basename(program.pathname, '.js')}.mjs`);
+  // Programs of different projects can have the same name.
+  const name = `${basename(program.pathname, '.js')}-${hash('sha256', program.href).slice(0, 8)}`;
+  const file = join(release || folder, `${name}.mjs`);
   await promisify(execFile)(process.execPath, [bundler, fileURLToPath(program), file, release]);
   return file;
 }
