@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import * as cache from '@quorumkit/cache';
+import { startHoldingProxy } from './holding-proxy.js';
 import { schemaWindow, TestBed, until, type Instance } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
 import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
@@ -66,6 +67,34 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
         else await run('pg_restore', '--clean', '-d', bed.url, dump);
 
         expect((await instance.get('price')).value).toBe(10);
+        await expectToFollowAndTrim(instance);
+      },
+    );
+
+    it.each([
+      ['psql', false],
+      ['shop', true],
+    ])(
+      'handles a half-restored change log whose key the program %s adds a moment later (the cache repairs the log: %s)',
+      async (program, repairs) => {
+        const [proxy, session] = [await startHoldingProxy(bed), await bed.session()];
+        await session.query(`set application_name = '${program}'; ${install}`);
+        await session.query('alter table quorumkit_cache.changes drop constraint changes_pkey');
+        const catalogRead = proxy.holdResponseTo('isChangeLogCurrent');
+        const pool = bed.newPool({ connectionString: proxy.url });
+        const routes = { price: () => bed.read('select price from toys where id = 1', pool) };
+        const starting = bed.start({ url: proxy.url, routes });
+        const release = await catalogRead;
+
+        await session.query('alter table quorumkit_cache.changes add primary key (xid, relation)');
+        const grant = `select xmin::text from pg_namespace where nspname = 'quorumkit_cache'`;
+        const before = await bed.sql(grant);
+        release();
+        const instance = await starting;
+
+        // A repair repeats the grant that ends a dump, and the two fail if they run at the same time.
+        await until(async () => bed.logged(/psql is changing/).length > 0 || (await bed.sql(grant)) !== before);
+        expect((await bed.sql(grant)) !== before).toBe(repairs);
         await expectToFollowAndTrim(instance);
       },
     );

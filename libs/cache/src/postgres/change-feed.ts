@@ -38,6 +38,7 @@ export interface ChangeListener {
 const noFacts: CatalogFacts = {
   hasChangeLog: false,
   isChangeLogCurrent: false,
+  lacksKey: false,
   ownsChangeLog: false,
   relations: [],
   opaqueCalls: [],

@@ -100,11 +100,13 @@ export class LogFollower {
 
   private async maintain(): Promise<void> {
     const { feed, barrier, maintenance } = this;
-    const mustInstall = this.settings.install && needsInstallation(feed.catalog);
+    const { catalog } = feed;
+    const mustInstall = this.settings.install && needsInstallation(catalog);
+    const wasUnsettled = feed.isSchemaChanging || catalog.facts.lacksKey;
     // Do nothing while a dump is being restored, because the restore fails if an object or a row that it is about to
     // create exists. The next check tries again.
-    if ((mustInstall || !feed.catalog.facts.isChangeLogCurrent) && (await maintenance.isRestoring(feed))) return;
-    if (mustInstall && (await maintenance.install(feed.catalog))) {
+    if ((mustInstall || !catalog.facts.isChangeLogCurrent) && (await maintenance.isRestoring({ wasUnsettled }))) return;
+    if (mustInstall && (await maintenance.install(catalog))) {
       feed.expireCheck();
       await barrier.nextPoll();
     }

@@ -35,7 +35,7 @@ export class Maintenance {
   constructor(private readonly connection: Connection) {}
 
   /** Resolves with whether a database dump is being restored, or with true if that cannot be determined. */
-  async isRestoring(schema: { readonly isSchemaChanging: boolean }): Promise<boolean> {
+  async isRestoring(schema: { readonly wasUnsettled: boolean }): Promise<boolean> {
     const outcome = await this.attempt<boolean>('check for a running restore', isRestoring(schema));
     if (outcome === undefined) return true;
     if (outcome.result && !this.wasRestoring)

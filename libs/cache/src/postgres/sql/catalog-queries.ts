@@ -31,6 +31,8 @@ export interface CatalogFacts {
   readonly hasChangeLog: boolean;
   /** False if the cache's table that logs writes is missing, has an older version, or was damaged by a restore. */
   readonly isChangeLogCurrent: boolean;
+  /** Whether that table lacks its primary key, which a restore adds only after the rows of all tables. */
+  readonly lacksKey: boolean;
   /** Whether the cache's database role owns the table that logs writes, and can therefore upgrade it. */
   readonly ownsChangeLog: boolean;
   readonly relations: readonly RelationFacts[];
@@ -140,6 +142,7 @@ export function catalogFacts(selection: TableSelection): string {
 select json_build_object(
   'hasChangeLog', ${hasChangeLog},
   'isChangeLogCurrent', ${isChangeLogCurrent},
+  'lacksKey', ${lacksKey},
   'ownsChangeLog', exists (select from pg_namespace
     where nspname = 'quorumkit_cache' and pg_get_userbyid(nspowner) = current_user),
   'relations', array(select json_build_object(
@@ -162,11 +165,12 @@ select json_build_object(
 
 /**
  * Returns a query for whether a dump is being restored into this database. `psql` also serves other purposes, so it
- * counts only while the schema is changing or half restored. An ordinary role can see all that this query reads.
+ * counts only if the schema is changing or half restored, or was when the caller read it (`wasUnsettled`). An ordinary
+ * role can see all that this query reads.
  */
-export function isRestoring({ isSchemaChanging }: { readonly isSchemaChanging: boolean }): string {
+export function isRestoring({ wasUnsettled }: { readonly wasUnsettled: boolean }): string {
   return `select to_json(exists (select from pg_stat_activity session where datname = current_database()
-  and (application_name = 'pg_restore' or (application_name = 'psql' and (${isSchemaChanging} or ${lacksKey}
+  and (application_name = 'pg_restore' or (application_name = 'psql' and (${wasUnsettled} or ${lacksKey}
     or exists (select from pg_locks where pid = session.pid and locktype in ('relation', 'object')
       and mode in ('ShareLock', 'ShareRowExclusiveLock', 'AccessExclusiveLock')))))))`;
 }
