@@ -38,15 +38,15 @@ export function describeExamples(installed: () => Installed): void {
     instances = await startThree(jobs);
     const programs = instances.map(({ program }) => program);
     let runs: readonly Run[] = [];
-    const untilDoneAfter = (time: number): Promise<void> =>
-      untilTrue(async () => {
-        runs = (await (await fetch(`${instances[0]?.url}/reports/runs`)).json()) as Run[];
-        return runs.some(({ outcome, dueAt }) => outcome === 'done' && Date.parse(dueAt) > time);
-      });
-    await untilDoneAfter(0);
+    const hasDone = async (matches: (run: Run) => boolean): Promise<boolean> => {
+      runs = (await (await fetch(`${instances[0]?.url}/reports/runs`)).json()) as Run[];
+      return runs.some((run) => run.outcome === 'done' && matches(run));
+    };
 
-    await killLeader(jobs, instances);
-    await untilDoneAfter(Date.now());
+    // After a stall, the leader may be an instance that has not run the job yet.
+    await killLeader(jobs, instances, ({ id }) => hasDone(({ instance }) => instance === id));
+    const killedAt = Date.now();
+    await untilTrue(() => hasDone(({ dueAt }) => Date.parse(dueAt) > killedAt));
 
     const times = runs.map(({ dueAt }) => Date.parse(dueAt));
     expect(times).toEqual(times.map((_, index) => (times[0] ?? 0) - index * 2000));

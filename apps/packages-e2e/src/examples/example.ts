@@ -59,15 +59,19 @@ export async function killAll(instances: Instance[]): Promise<void> {
   await Promise.all(instances.splice(0).map(({ program }) => program.end('SIGKILL')));
 }
 
-/** Kills the current leader, removes it from the list and returns it. */
-export async function killLeader(folder: string, instances: Instance[]): Promise<Instance> {
+/** Waits for a leader for which `mayKill` holds. Kills it, removes it from the list and returns it. */
+export async function killLeader(
+  folder: string,
+  instances: Instance[],
+  mayKill: (leader: Instance) => Promise<boolean> = async () => true,
+): Promise<Instance> {
   const secret = /^LEADER_SECRET=(.+)$/m.exec(readText(folder, 'env/a.env'))?.[1] ?? '';
   const headers = { 'x-leader-secret': secret };
   let index = -1;
   await untilTrue(async () => {
     const statuses = instances.map(async ({ url }) => (await fetch(`${url}/leader/status`, { headers })).text());
     index = (await Promise.all(statuses)).findIndex((status) => status.includes('"role":"leader"'));
-    return index >= 0;
+    return index >= 0 && mayKill(instances[index] as Instance);
   });
   const [leader] = instances.splice(index, 1) as [Instance];
   await leader.program.end('SIGKILL');
