@@ -95,10 +95,16 @@ for (const [engine, isInstalled, startServer] of engines) {
       await api.exited;
       const poller = await fleet.start('a', { has: ['polling'] });
 
-      await fleet.until('the leader logs an error', () =>
-        fleet.events.some((event) => /do not run.*separate groups/.test(event)),
+      const leader = await fleet.until('the leader logs an error', () =>
+        [worker, poller].find(({ events }) =>
+          /another instance declares them.*separate groups/.test(events.join('\n')),
+        ),
       );
-      expect(await poller.call<string[]>('unassigned')).not.toEqual([]);
+      // The other instance learns of the missing jobs from the log, which it can apply after the leader.
+      const [other, missing] = leader === worker ? [poller, 'Polling.poll'] : [worker, 'long'];
+      await fleet.until(`${other.id} reports ${missing} as unassigned`, async () =>
+        (await other.call<string[]>('unassigned')).includes(missing),
+      );
     });
 
     it('keep running while the shared secret of the group is rotated', async () => {
