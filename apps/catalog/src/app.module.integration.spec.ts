@@ -5,9 +5,10 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { productFields } from '@toystore/contracts';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { StockStateMachine } from '@toystore/domain/catalog';
-import { filter, firstValueFrom, startWith } from 'rxjs';
+import { until } from '@toystore/harness';
 import { RestockService } from './restock/restock.service.js';
 import { CatalogApp } from './testing/catalog-app.js';
+import { watchOpenings } from './testing/watch-openings.js';
 
 let folder: string;
 let store: MemoryLogStore;
@@ -210,16 +211,15 @@ describe('the catalog after a restart', () => {
 
   it('acknowledges no sale until the cache leases granted before the restart expire, but serves reads', async () => {
     await start({ leaseMs: 400 });
+    using opening = watchOpenings();
     const app = await restart({ leaseMs: 400 });
-    const openedAt = performance.now();
 
     const debited = app.debit([sale]);
     const read = await app.get('/products/fox');
     await debited;
 
     expect(read.status).toBe(200);
-    // The sale waits for the old 400 ms lease to expire. Expect less, because that wait began before `openedAt`.
-    expect(performance.now() - openedAt).toBeGreaterThan(200);
+    expect(opening.elapsedMs()).toBeGreaterThanOrEqual(400);
     expect(await app.quantityOf('tux')).toBe(7);
   });
 });
@@ -227,21 +227,19 @@ describe('the catalog after a restart', () => {
 describe('the catalog after a restart with a different cache lease duration', () => {
   it('delays sales until the longer leases from before the restart expire, then records the shorter duration', async () => {
     await start({ leaseMs: 800 });
+    using opening = watchOpenings();
     const app = await restart({ leaseMs: 100 });
     const { ledger } = app.app.get(StockStateMachine);
-    expect(ledger.longestLeaseMs).toBe(800);
-    const openedAt = performance.now();
 
-    await app.debit([sale]);
+    const [soldAfterMs, recordedAfterMs] = await Promise.all([
+      app.debit([sale]).then(opening.elapsedMs),
+      until(() => ledger.longestLeaseMs !== 800).then(opening.elapsedMs),
+    ]);
 
-    // The sale waits for the old 800 ms lease to expire. Expect less, because that wait began before `openedAt`.
-    expect(performance.now() - openedAt).toBeGreaterThan(500);
-    await firstValueFrom(
-      app.app.get(StockStateMachine).changes$.pipe(
-        startWith(undefined),
-        filter(() => ledger.longestLeaseMs === 100),
-      ),
-    );
+    expect(soldAfterMs).toBeGreaterThanOrEqual(800);
+    // A timer can fire slightly early by this clock.
+    expect(recordedAfterMs).toBeGreaterThan(790);
+    expect(ledger.longestLeaseMs).toBe(100);
   });
 
   it('records the new duration in its log during startup if it is longer than the previous one', async () => {

@@ -9,6 +9,7 @@ import { CatalogEpoch, StockStateMachine } from '@toystore/domain/catalog';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { until } from '@toystore/harness';
 import { CatalogApp } from './testing/catalog-app.js';
+import { watchOpenings } from './testing/watch-openings.js';
 import { ToyListParser } from './toys/toy-list-parser.js';
 
 const ids = ['catalog', 'catalog-2', 'catalog-3'] as const;
@@ -92,15 +93,14 @@ describe('a group of three catalog replicas', () => {
     const first = await servingLeader();
     await first.catalog.debit([sale]);
     const epoch = epochOf(first.catalog) as number;
+    using opening = watchOpenings();
 
     network.announceGone(first.id);
     network.isolate(first.id, ids);
     const second = await servingLeader(others(first.id));
-    const openedAt = performance.now();
     const again = await second.catalog.debit([sale]);
 
-    // The new leader waits out the old cache leases. Allow 150 ms, because it began to wait before `openedAt`.
-    expect(performance.now() - openedAt).toBeGreaterThan(leaseMs - 150);
+    expect(opening.elapsedMs()).toBeGreaterThanOrEqual(leaseMs);
     expect(again.body['results']).toEqual([{ intent: 5, outcome: 'sold', costCents: 7797 }]);
     expect(await second.catalog.quantityOf('tux')).toBe(7);
     expect(epochOf(second.catalog)).toBeGreaterThan(epoch);

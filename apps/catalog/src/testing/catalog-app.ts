@@ -138,7 +138,7 @@ function replicationInMemory({ store, member }: CatalogAppOptions): DynamicModul
         // Among replicas, only a test starts an election, even on a slow machine. A sole catalog keeps the default
         // timeout, because it must elect itself again if reading a long toy list makes it step down.
         ...(member && { electionTimeoutMs: [20_000, 30_000] }),
-        limits: { commandBytesMax: toyListBytesMax, deadlineMs: member === undefined ? 5_000 : 1_000 },
+        limits: { commandBytesMax: toyListBytesMax, deadlineMs: 5_000 },
         clock,
         logStore: store,
         transport: network.transport(id),
