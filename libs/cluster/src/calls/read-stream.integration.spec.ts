@@ -149,7 +149,9 @@ describe('while a stream for reads is open', () => {
   });
 
   it('a read that times out fails no order', async () => {
+    const isWaitingAtGate = once(gate, 'newListener');
     const placed = send({ ...order, path: '/slow' });
+    await isWaitingAtGate;
 
     await expect(send({ path: '/toys/slow', deadlineMs: 1500 })).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
     gate.emit('open');

@@ -243,15 +243,18 @@ const behaviours: Record<string, Behaviour> = {
       `fails at the deadline when the peer’s behaviour is ${kind}`,
       {
         peer: ({ method }) => (method === 'POST' ? { kind } : { kind: 'answer', status: 200, body: new Uint8Array() }),
-        body: async ({ transport }) => {
+        body: async ({ transport, seen }) => {
           // Warm up first: on a busy machine, loading the HTTP client and connecting can outlast the deadline.
           await transport.request(get('/'));
 
-          await assertFailure(
-            transport.request({ method: 'POST', path: '/', deadlineMs: shortMs }),
-            DeadlineExceededError,
-            { definite: false },
-          );
+          // A stall can still use up the deadline before the call is sent, which is rightly a definite failure.
+          for (let deadlineMs = shortMs; ; deadlineMs *= 2) {
+            const call = transport.request({ method: 'POST', path: '/', deadlineMs });
+            const error = await call.catch((cause: unknown) => cause);
+            const isUnsent =
+              error instanceof DeadlineExceededError && error.definite && seen.every(({ method }) => method !== 'POST');
+            if (!isUnsent) return assertFailure(call, DeadlineExceededError, { definite: false });
+          }
         },
       },
     ]),
