@@ -111,7 +111,8 @@ describe('POST /orders', () => {
     const catalog = await start();
     const release = catalog.holdCalls();
 
-    const late = await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': '50' });
+    // The deadline outlasts a stall, because an order that has not been sent to the catalog by then gets a 503.
+    const late = await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': '4000' });
     release();
     const again = await order.place({ name: 'tux', quantity: 1 });
 
