@@ -172,17 +172,21 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
   beforeEach(() => holdLease(application.get<CoherentCache>(PRODUCT_CACHE), { epoch: catalog.epoch }));
 
   it('calls the catalog once, then serves the toy from the cache', async () => {
+    const startedAt = performance.now();
     const first = await get('tux');
     const second = await get('tux');
+    const elapsedSeconds = (performance.now() - startedAt) / 1000;
 
     expect(first.headers['cache-status']).toBe('frontend; fwd=uri-miss; stored');
     expect(second.headers['cache-status']).toMatch(/^frontend; hit; ttl=\d+$/);
     expect(second.headers).toMatchObject({
       etag: first.headers.etag,
-      age: '0',
+      age: expect.stringMatching(/^\d+$/),
       'cache-control': 'no-cache',
       'content-type': 'application/json; charset=utf-8',
     });
+    // The age is 0 unless the process has stalled for a second.
+    expect(Number(second.headers['age'])).toBeLessThanOrEqual(elapsedSeconds);
     expect(second.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 100 } });
     expect(catalog.requestCount).toBe(1);
   });
