@@ -4,10 +4,13 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { freePort } from '@quorumkit/leader/testing';
 import type { KnownFrontend, SettingsAudit } from '@toystore/contracts';
+import { useLongDeadlines } from '../../test/long-deadlines.js';
 import { statusTable } from '../cli/tables.js';
 import { hostsWithoutFrontend } from '../observation/find-frontends.js';
 import type { ServiceStatus, StatusReport } from '../observation/status-report.js';
 import { runOnMembers } from './member-store.js';
+
+useLongDeadlines();
 
 const servers: Server[] = [];
 afterEach(() => servers.splice(0).forEach((server) => server.close()));

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { freePort } from '@quorumkit/leader/testing';
 import { HmacAuthenticator, type UnauthenticatedCallError } from '@toystore/service';
+import { useLongDeadlines } from '../../test/long-deadlines.js';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { statusTable } from '../cli/tables.js';
 import type { LabCommand } from '../control/lab-command.js';
@@ -70,6 +71,7 @@ describe('runOnMembers, which runs a CLI command against a store that was deploy
 });
 
 describe("cluster members that reject the CLI's credentials", () => {
+  useLongDeadlines();
   const servers: Server[] = [];
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
   const otherSecret = 'b'.repeat(32);

@@ -1,28 +1,21 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { type TransportCall, UndiciTransport } from '@toystore/contracts';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { useLongDeadlines } from '../../test/long-deadlines.js';
 import { statusTable } from '../cli/tables.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import { runOnMembers } from './member-store.js';
 
+useLongDeadlines();
+
 const servers: Server[] = [];
 afterEach(() => {
-  jest.restoreAllMocks();
   for (const server of servers.splice(0)) server.close();
 });
 
 /** Runs `status` on fake processes, which are healthy apart from the fields given by process name. */
 async function statusOf(changes: Readonly<Record<string, object>>): Promise<StatusReport> {
-  // A starved CPU must not make a fake process look silent.
-  const { request } = UndiciTransport.prototype;
-  jest.spyOn(UndiciTransport.prototype, 'request').mockImplementation(function (
-    this: UndiciTransport,
-    call: TransportCall,
-  ) {
-    return request.call(this, { ...call, deadlineMs: 60_000 });
-  });
   const start = async (id: string, fields: object = {}): Promise<{ id: string; url: string }> => {
     const healthy = { role: 'follower', term: 2, commitIndex: 5, appliedIndex: 5, groupId: 'import-a-1', fit: true };
     const body = JSON.stringify({ ...healthy, currency: 'USD', checks: { any: 'ready' }, ...fields, ...changes[id] });

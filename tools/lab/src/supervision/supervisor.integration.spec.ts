@@ -78,7 +78,8 @@ function kernelState(pid: number): string | undefined {
     const letter = /\) (\w) /.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
     return letter === 'Z' ? undefined : letter;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    // ESRCH means that the process was reaped between the opening and the reading of the file.
+    if (['ENOENT', 'ESRCH'].includes(String((error as NodeJS.ErrnoException).code))) return undefined;
     throw error;
   }
 }
