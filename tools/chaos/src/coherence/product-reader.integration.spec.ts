@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -41,6 +41,13 @@ async function readFrom(answer: (response: ServerResponse, request: number) => v
   });
 }
 
+/** Stops the reader's check for a stalled frontend, which exceeds `depth` whenever this process stalls for 150 ms. */
+function suspendStallCheck(): void {
+  jest.useFakeTimers({
+    doNotFake: ['nextTick', 'setImmediate', 'setTimeout', 'clearTimeout', 'performance', 'hrtime'],
+  });
+}
+
 function show(response: ServerResponse, quantity: number, cacheStatus = 'frontend; hit; ttl=59'): void {
   const body = JSON.stringify({ data: { name: 'tux', price: 9.99, quantity } });
   response.writeHead(200, { 'cache-status': cacheStatus, 'content-length': body.length }).end(body);
@@ -51,6 +58,7 @@ afterEach(async () => {
   await reading.catch(() => undefined);
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
+  jest.useRealTimers();
 });
 
 describe("readProducts, the chaos test's reader that checks responses for stale stock", () => {
@@ -68,6 +76,7 @@ describe("readProducts, the chaos test's reader that checks responses for stale 
   });
 
   it('reports every response that does not reflect a sale acknowledged before the request was sent', async () => {
+    suspendStallCheck();
     await readFrom((response) => show(response, 100));
     await until(() => tally.checked > 20);
     expect(tally.wrong).toEqual([]);
@@ -102,6 +111,7 @@ describe("readProducts, the chaos test's reader that checks responses for stale 
   });
 
   it('counts the requests that a crashed frontend never responds to, and reconnects', async () => {
+    suspendStallCheck();
     await readFrom((response, request) => (request === 10 ? response.req.socket.destroy() : show(response, 100)));
 
     await until(() => tally.at('frontend-2').unanswered > 0 && tally.checked > 50);
