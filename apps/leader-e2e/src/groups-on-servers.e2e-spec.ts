@@ -104,9 +104,11 @@ async function startInstance(engine: SharedLogEngine): Promise<Instance> {
   };
 }
 
+/** The tests count terms and outages, so a stall of the test machine must not end a lease or fail a call. */
+const longTimes = { leaseMs: 8000, callMs: 20_000 };
 const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string) => SharedLogEngine][] = [
-  ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url)],
-  ['etcd', hasEtcd, startEtcd, (url) => etcd(url)],
+  ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url, longTimes)],
+  ['etcd', hasEtcd, startEtcd, (url) => etcd(url, longTimes)],
 ];
 
 for (const [name, isInstalled, start, engineOf] of kinds) {

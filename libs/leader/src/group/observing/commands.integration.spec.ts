@@ -126,6 +126,20 @@ async function leaderOf(servers: readonly INestApplicationContext[]): Promise<IN
   return servers.find((app) => electionOf(app).state().serving) as INestApplicationContext;
 }
 
+/** With these settings, a stall of the test machine or of its disk does not end a term. */
+const steady: Partial<GroupSettings> = {
+  firstStart: 'assumeNew',
+  electionTimeoutMs: [10_000, 15_000],
+  engine: raft({ storageStallMs: 0 }),
+  limits: { slowFsyncMs: 0 },
+};
+
+/** Like `leaderOf`, but does not wait for the long election timeout of `steady`. */
+function elect(servers: readonly INestApplicationContext[]): Promise<INestApplicationContext> {
+  electionOf(servers[0] as INestApplicationContext).nominate();
+  return leaderOf(servers);
+}
+
 describe('a one-off script that starts the module of an already running application', () => {
   it.each([
     ['the leader', (servers: INestApplicationContext[], leads: INestApplicationContext) => servers.indexOf(leads)],
@@ -137,8 +151,8 @@ describe('a one-off script that starts the module of an already running applicat
     'can read state and propose commands, but runs no jobs or hooks, when it is configured with the member id of %s',
     async (_, place) => {
       const members = await membersOf('a', 'b');
-      const servers = await Promise.all(members.map((member) => serve(member, members)));
-      const leads = await leaderOf(servers);
+      const servers = await Promise.all(members.map((member) => serve(member, members, steady)));
+      const leads = await elect(servers);
       await logOf(leads).propose({ add: 3 });
       const { id } = members[place(servers, leads)] as MemberOptions;
 
@@ -201,8 +215,8 @@ describe('a one-off script that starts the module of an already running applicat
 describe('a process without an HTTP server', () => {
   it('fails with MemberInUseError if another such process has the same member id, unless the observer option is set', async () => {
     const members = await membersOf('a', 'b');
-    const workers = await Promise.all(members.map(({ id }) => command(appModule(id, members))));
-    const leads = await leaderOf(workers);
+    const workers = await Promise.all(members.map(({ id }) => command(appModule(id, members, steady))));
+    const leads = await elect(workers);
 
     await expect(command(appModule('a', members))).rejects.toThrow(MemberInUseError);
     const app = await command(appModule('a', members, { observer: true }));
@@ -283,7 +297,8 @@ for (const [name, isInstalled, start] of [
 
       it('leads like any member if no application is running', async () => {
         const [member] = (await membersOf('a')) as [MemberOptions];
-        const app = await command(appModule('a', [member], { name: 'alone', engine: engineAt(server.url) }));
+        const engine = engineAt(server.url, { leaseMs: 5000 });
+        const app = await command(appModule('a', [member], { name: 'alone', engine }));
 
         await until('its jobs to run', () => worked.size > 0);
 
