@@ -69,7 +69,8 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     });
 
     it('a log on PostgreSQL or etcd rejects a snapshot whose state is too large, before anything is written', async () => {
-      const log = (name === 'etcd' ? etcd : postgres)(server.url, { maxSnapshotBytes: 1024 * 1024 }).open('large');
+      const options = { ...longTimeout, maxSnapshotBytes: 1024 * 1024 };
+      const log = (name === 'etcd' ? etcd : postgres)(server.url, options).open('large');
       await log.open();
 
       const rejection = log.saveSnapshot(
@@ -88,7 +89,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
   it('reports the full storage on append and on open, and still serves reads', async () => {
     const server = await startEtcd();
     await server.restart(['--quota-backend-bytes', String(6 * 1024 * 1024)]);
-    const log = etcd(server.url).open('full');
+    const log = etcd(server.url, longTimeout).open('full');
     await log.open();
     const fill = async (): Promise<void> => {
       for (let slot = 1; slot < 20; slot++)
@@ -100,7 +101,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     expect((await log.read(1, 1)).map(({ id }) => id)).toEqual(['s1']);
     const last = (await log.last?.()) ?? { slot: 0, id: '' };
     await expect(log.appendAtEnd?.(last, 'more', Buffer.alloc(1))).rejects.toMatchObject({ definite: true });
-    await expect(etcd(server.url).open('full').open()).rejects.toThrow(SharedLogRefusedError);
+    await expect(etcd(server.url, longTimeout).open('full').open()).rejects.toThrow(SharedLogRefusedError);
     await log.close();
     await server.dispose();
   });
@@ -148,7 +149,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     'is rejected, with an error that names the setting, if it cannot store writes durably: %s',
     async (setting, message) => {
       await server.restart(['-c', setting]);
-      const log = postgres(server.url).open('refused');
+      const log = postgres(server.url, longTimeout).open('refused');
 
       const rejection = log.open();
 

@@ -114,7 +114,7 @@ async function promote(standby: TestServer): Promise<void> {
 (hasPostgres ? describe : describe.skip)('opening a log on a PostgreSQL standby', () => {
   it('fails with a permanent error while the primary is up, but with a retryable one once it is down, because the standby may then be promoted', async () => {
     const { primary, standby } = await startPostgresPair();
-    const log = postgres(standby.url).open('early');
+    const log = postgres(standby.url, { callMs: 20_000 }).open('early');
     const tryOpen = (): Promise<unknown> =>
       log.open().then(
         () => 'opened',

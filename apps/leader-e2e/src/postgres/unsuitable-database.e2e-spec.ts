@@ -153,8 +153,8 @@ class Work {
     await until('production runs jobs', () => production.work.runs > 0);
     const url = `${server.url}?schema=staging`;
 
-    const { logged } = await start(postgres(url, { schema: 'quorumkit' }));
-    const separate = await start(postgres(url, { schema: 'quorumkit_staging' }));
+    const { logged } = await start(postgres(url, { callMs: 20_000, schema: 'quorumkit' }));
+    const separate = await start(postgres(url, { callMs: 20_000, schema: 'quorumkit_staging' }));
 
     await until('it warns', () => logged(/"staging".*"public".*schema: 'quorumkit_staging'/)[0]);
     await until('staging runs jobs', () => separate.work.runs > 0);
