@@ -46,7 +46,8 @@ async function valueOf({ url }: TestServer, expression: string): Promise<unknown
     );
     const requests = `(SELECT count(*) > 0 FROM quorumkit.quorumkit_log WHERE name = 'main.requests' AND slot > 0)`;
     expect(await valueOf(standby, requests)).toBe(true);
-    await valueOf(standby, 'pg_promote()');
+    // The standby is promoted only after the primary's crash, because an instance tries it whenever a call times out.
+    await standby.crash();
     await runs('lost');
     for (const each of all)
       await fleet.until(`${each.id} has read the run`, async () =>
@@ -54,6 +55,8 @@ async function valueOf({ url }: TestServer, expression: string): Promise<unknown
       );
 
     await primary.crash();
+    await standby.restart();
+    await valueOf(standby, 'pg_promote()');
     await fleet.until('both instances have restarted', () =>
       all.every(({ events }) => events.some((line) => line.includes('restarts within the process'))),
     );
