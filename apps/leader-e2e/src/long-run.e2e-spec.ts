@@ -56,6 +56,16 @@ class Fleet {
     return Promise.all(this.members.map((member) => member.state()));
   }
 
+  /** Returns the states once all members have applied `count` commands. Any single request for them may time out. */
+  async statesAfter(count: number): ReturnType<Fleet['states']> {
+    let states: Awaited<ReturnType<Fleet['states']>> = [];
+    await this.until('all members have applied every command', async () => {
+      states = await this.states();
+      return states.every((state) => state !== undefined && state.applied >= count);
+    });
+    return states;
+  }
+
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     await polling({ limitMs: waitMs, everyMs: 10 })(what, async () => {
       if (await condition()) return true;
@@ -159,10 +169,7 @@ for (const [name, isInstalled, start] of kinds) {
         await Promise.all(clients.map((client) => client.end()));
 
         const acknowledged = clients.reduce((sum, client) => sum + client.acknowledged, 0);
-        await fleet.until('all members have applied every command', async () =>
-          ((await fleet?.states()) ?? []).every((state) => (state?.applied ?? 0) >= acknowledged),
-        );
-        const [first, ...others] = await fleet.states();
+        const [first, ...others] = await fleet.statesAfter(acknowledged);
         expect(first?.faults).toEqual([]);
         expect(first?.applied).toBe(acknowledged);
         expect(others).toEqual([first, first]);
@@ -228,10 +235,9 @@ async function cancelCommits(server: TestServer, count: number): Promise<void> {
 
       await Promise.all(fleet.clients.map((client) => client.end()));
       const acknowledged = fleet.clients.reduce((sum, client) => sum + client.acknowledged, 0);
-      await fleet.until('all members have applied every command', async () =>
-        (await fleet.states()).every((state) => state?.applied === acknowledged),
+      expect(await fleet.statesAfter(acknowledged)).toMatchObject(
+        fleet.members.map(() => ({ applied: acknowledged, faults: [] })),
       );
-      expect((await fleet.states()).flatMap((state) => state?.faults)).toEqual([]);
     } finally {
       await fleet.dispose();
       await standby.dispose();
