@@ -75,11 +75,17 @@ for (const [engine, isInstalled, startServer] of engines) {
       await call('schedule', { id: 'cron', cron: '* * * * * *', timeZone: 'UTC', data: 'often' });
       const dueBy = Date.now() + 1000;
       await fleet.until('the cron schedule has been due', () => Date.now() > dueBy);
-      const { events } = await fleet.start('b');
+      // A stall can outlast the default lease on etcd, and a run that loses its leader after its start is not repeated.
+      const { events } = await fleet.start('b', engine === 'etcd' ? { leaseMs: 15_000 } : {});
       await fleet.until(
         'both have run',
         () => events.includes('digest before today') && events.includes('digest cron often'),
       );
+      // A read that takes more than a second returns the instance's local copy, which may lag behind the worker.
+      await fleet.until('the other instance has read both runs', async () => {
+        const done = ((await call('history')) as JobRow[]).filter(({ outcome }) => outcome === 'done');
+        return ['before', 'cron'].every((id) => done.some((row) => row.id === id));
+      });
 
       expect(await call('history', { id: 'during' })).toMatchObject([{ reason: 'paused' }]);
       const oldest = ((await call('history', { id: 'cron' })) as JobRow[]).at(-1);
