@@ -12,6 +12,7 @@ import { LeaderModule } from '../leader.module.js';
 import { encodeEnvelope } from '../../wire/transport/message-codec.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
 import { temporaryFolder } from '../../../test/after-test.js';
+import { lengthenCallTimeouts } from '../../../test/http/long-call-timeouts.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 let folder: string;
@@ -79,6 +80,7 @@ const listen = (app: INestApplication, { url }: MemberOptions): Promise<unknown>
 
 describe('two processes with the same member id', () => {
   it('cannot both start: the second fails, names the running process, and leaves its data directory unchanged', async () => {
+    lengthenCallTimeouts();
     const member = { id: 'n1', url: await freeUrl(), priority: 1 };
     await listen(await processOfN1([member], join(folder, 'first'), []), member);
     const { bootId } = (await (await fetch(`${member.url}/leader/status`)).json()) as { bootId: string };

@@ -3,6 +3,7 @@ import { ForbiddenException } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
+import { lengthenCallTimeouts } from '../../../test/http/long-call-timeouts.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { type RecordedAddress, recordedAddress } from '../../../test/http/recorded-address.js';
 import { type ServerApplication, createApplication } from '../../../test/http/server-application.js';
@@ -91,6 +92,7 @@ describe('a call between the members of a group on a server', () => {
     ['one secret', auth, auth],
     ['a rotation', sharedSecret(secret, { second: otherSecret }), sharedSecret(otherSecret, { second: secret })],
   ])('carries nothing that another process accepts, with %s', async (_, leaderAuth, otherAuth) => {
+    lengthenCallTimeouts();
     const { a, b, engine } = await setUp();
     const leader = await startAt(a, 'a', { engine, auth: leaderAuth });
     const follower = await startAt(b, 'b', { engine, auth: otherAuth });
@@ -162,6 +164,7 @@ describe('a call between the members of a group on a server', () => {
   });
 
   it('is accepted by any of the workers on one port', async () => {
+    lengthenCallTimeouts();
     const { a, b, listed, engine } = await setUp();
     const leader = await startAt(a, 'a', listed);
     const workers = [await startAt(b, 'b', listed), await startAt(b, 'other', { engine })];

@@ -7,6 +7,7 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer, until } from '@toystore/harness';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
+import { lengthenCallTimeouts } from '../../../test/http/long-call-timeouts.js';
 import {
   type ApplicationParts,
   Reminders,
@@ -130,7 +131,9 @@ it('the calls of this file cover every route but status and fitness', () => {
   let server: TestServer;
   beforeAll(async () => void (server = await startPostgres()));
   afterAll(() => server.dispose());
-  beforeEach(() => void (group = { name: `group${count++}`, engine: postgres(server.url) }));
+  // A call that times out logs a warning.
+  const callMs = 30_000;
+  beforeEach(() => void (group = { name: `group${count++}`, engine: postgres(server.url, { callMs }) }));
 
   it.each([
     ['runs jobs', {}, { providers: [Reminders] }],
@@ -195,10 +198,13 @@ it('the calls of this file cover every route but status and fitness', () => {
   });
 
   it("takes requests from a follower's guarded jobs page and from a script, and runs them after a failover", async () => {
+    lengthenCallTimeouts();
     const parts = { providers: [Reminders], imports: [LeaderJobsModule.forRoot({ guards: [Admit] })] };
     const leader = await startApplication(group, parts);
     await until('a leader', () => leader.group.election.isLeader());
     const follower = await startApplication(group, parts);
+    // A script is an observer only if the application at its URL follows the leader.
+    await until('the follower knows it', () => follower.group.election.state().leader !== undefined);
     const members = [{ id: 'script', url: follower.url }];
     const imports = [LeaderModule.forRoot({ ...group, members, metrics: false })];
     const script = await NestFactory.createApplicationContext({ module: class {}, imports }, { logger: false });
@@ -242,7 +248,9 @@ it('the calls of this file cover every route but status and fitness', () => {
   });
 
   it.each(withCalls)("starts with %s if auth is 'none', and logs no warning", async (_, parts) => {
-    const { url, warnings } = await elected(await startApplication({ ...group, auth: 'none' }, parts));
+    // Commits that take a third of the lease log a warning, and such a group's default lease is 1 s.
+    const engine = postgres(server.url, { callMs, leaseMs: 20_000 });
+    const { url, warnings } = await elected(await startApplication({ ...group, engine, auth: 'none' }, parts));
 
     expect([(await call(url, 'log')).status, warnings]).toEqual([200, []]);
   });

@@ -31,6 +31,8 @@ function healthOf({ app }: ServerApplication): GroupHealth {
   let server: TestServer;
   let group: GroupSettings;
   let count = 0;
+  // A call that times out makes a process unready.
+  const callMs = 30_000;
   beforeAll(async () => void (server = await startPostgres()));
   afterAll(() => server.dispose());
   beforeEach(() => void (group = { name: `group${count++}`, engine: postgres(server.url) }));
@@ -48,7 +50,7 @@ function healthOf({ app }: ServerApplication): GroupHealth {
   });
 
   it("an API stays ready when its worker's lease expires", async () => {
-    const engine = postgres(server.url, { leaseMs: 500 });
+    const engine = postgres(server.url, { leaseMs: 500, callMs });
     const worker = await startApplication({ ...group, engine }, { providers: [Reminders] });
     const api = await startApplication({ ...group, engine, lead: false });
     await until('a leader', () => healthOf(api).leader !== null);
@@ -61,7 +63,8 @@ function healthOf({ app }: ServerApplication): GroupHealth {
   });
 
   it('an API with a state machine is not ready, because its proposals need a leader', async () => {
-    const api = await startApplication({ ...group, lead: false, auth: 'none' }, { providers: [State] });
+    const engine = postgres(server.url, { callMs });
+    const api = await startApplication({ ...group, engine, lead: false, auth: 'none' }, { providers: [State] });
 
     expect(healthOf(api)).toMatchObject({ ready: false, obstacle: { kind: 'noLeader' } });
   });
