@@ -132,7 +132,7 @@ async function startNode(
               dataDir: join(folder, id),
               auth,
               electionTimeoutMs: [5000, 8000],
-              limits: { slowFsyncMs: 0 },
+              limits: { slowFsyncMs: 0, transferTimeoutMs: 10_000 },
               engine: raft({ storageStallMs: 0 }),
               ...(joining && { joining }),
             },

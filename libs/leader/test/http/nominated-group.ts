@@ -111,8 +111,9 @@ export class NominatedMember {
       electionTimeoutMs,
       heartbeatIntervalMs,
       clock: this.clock,
-      // Disable automatic transfers to a higher-priority member, which would change the leader mid-test.
-      engine: raft({ priorityTakeoverStableMs: 0, retransmitAfterMs: 2 * heartbeatIntervalMs }),
+      // Disable automatic transfers for a higher priority or a slow disk, which would change the leader mid-test.
+      engine: raft({ priorityTakeoverStableMs: 0, storageStallMs: 0, retransmitAfterMs: 2 * heartbeatIntervalMs }),
+      limits: { slowFsyncMs: 0 },
       decorate: { transport: (real: PeerTransport) => this.watched(real) },
     } as const;
     const onFatal = (error: Error): void => void this.fatalErrors.push(error);

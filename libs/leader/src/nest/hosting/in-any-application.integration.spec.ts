@@ -21,6 +21,7 @@ import { HealthCheck, HealthCheckService, TerminusModule } from '@nestjs/terminu
 import { firstValueFrom } from 'rxjs';
 import { until } from '@toystore/harness';
 import type { Election } from '../../group/election/election.js';
+import { raft } from '../../group/options/raft-engine.js';
 import { LeaderOnly } from '../decorators/leader-only.guard.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { LeaderHealthIndicator } from '../monitoring/leader-health.js';
@@ -91,6 +92,13 @@ interface Place {
   readonly types?: unknown[];
 }
 
+/** With these options, only the test changes the leader, even if the machine stalls for seconds. */
+const stable = {
+  electionTimeoutMs: [60_000, 90_000],
+  limits: { slowFsyncMs: 0 },
+  engine: raft({ priorityTakeoverStableMs: 0, storageStallMs: 0 }),
+} as const;
+
 /** Starts the members: the first one on Express, and the others on Fastify. */
 async function start(
   members: readonly MemberOptions[],
@@ -107,7 +115,7 @@ async function start(
           warn: () => undefined,
           error: (text: string) => place.errors?.push(text),
         },
-        groups: [{ name: 'counter', nodeId: id, members, dataDir: join(folder, id), auth: 'none' }],
+        groups: [{ name: 'counter', nodeId: id, members, dataDir: join(folder, id), auth: 'none', ...stable }],
       }),
     ],
     controllers: [CounterController, HealthController],

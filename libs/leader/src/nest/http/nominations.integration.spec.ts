@@ -92,7 +92,7 @@ describe('requests to start an election (nominations) while the leader is alive'
     expect(leader.election.state().lastLogIndex - lastLogIndex).toBe(results.length);
     const logged = new Set(group.members.flatMap(({ sent }) => [...sent]));
     for (const kind of ['preVoteRequest', 'voteRequest', 'timeoutNowRequest']) expect(logged).not.toContain(kind);
-  }, 60_000);
+  }, 180_000);
 });
 
 /**

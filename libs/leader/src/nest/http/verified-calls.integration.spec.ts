@@ -225,9 +225,10 @@ describe('a group of three in applications with global guards, interceptors, pip
       groups.map((group, position) => start(kinds[position] as AdapterKind, [group], all)),
     );
 
-    const leader = await until('a serving leader', () => members.find((app) => electionOf(app).state().serving));
-    const { id } = electionOf(leader).state();
-    await until('all to follow it', () => members.every((app) => electionOf(app).state().leader === id));
+    await until('all to follow a serving leader', () => {
+      const states = members.map((app) => electionOf(app).state());
+      return states.some(({ id, serving }) => serving && states.every(({ leader }) => leader === id));
+    });
   });
 });
 
