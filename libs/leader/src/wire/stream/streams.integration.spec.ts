@@ -34,7 +34,9 @@ function serveAt(server: Server, serve: (call: HostedCall) => void, more = {}): 
 function callerOf(baseUrl: string, more = {}) {
   const time = { now: 0 };
   const parties = { purpose: 'tests', caller: 'a', host: 'b' };
-  const caller = new StreamCaller({ baseUrl, path, secret, parties, now: () => time.now, ...more });
+  // While `time` stands still, an attempt that has timed out is never repeated.
+  const openTimeoutMs = 30_000;
+  const caller = new StreamCaller({ baseUrl, path, secret, parties, openTimeoutMs, now: () => time.now, ...more });
   afterTest(() => caller.close());
   return { caller, time };
 }
@@ -274,7 +276,7 @@ describe('an HTTP server that upgrades connections from group members to a multi
     http.globalAgent = new ProxyingAgent();
     afterTest(() => (http.globalAgent = globalAgent));
 
-    expect(await callerOf(baseUrl, { openTimeoutMs: 30_000 }).caller.open()).toBeUndefined();
+    expect(await callerOf(baseUrl).caller.open()).toBeUndefined();
   });
 
   it('hides stream upgrades from upgrade listeners that reject unknown protocols, as WebSocket gateways do', async () => {
