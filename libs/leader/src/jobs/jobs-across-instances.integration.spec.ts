@@ -158,9 +158,17 @@ onEachEngine((startGroup, engine) => {
 
     await Promise.all(['ada', 'bob', 'eve'].map((id) => api.jobs.schedule('mail', { id, at: nextWeek })));
 
-    expect(await (await fetch(`${api.url}/jobs/groups`)).json()).toMatchObject([{ waitingRequests: 3 }]);
-    expect(await (await fetch(`${api.url}/jobs`)).text()).toContain('<b>3 stored requests</b> wait for a leader');
-    expect(await api.metrics.metrics()).toMatch(/^leader_job_requests_waiting\{.*\} 3$/m);
+    // Each response omits the count if the server takes more than a second.
+    const counted = (count: RegExp, read: () => Promise<string>): Promise<string> =>
+      until(`a match of ${count}`, async () => count.exec(await read())?.input);
+    const get = async (path: string): Promise<string> => (await fetch(`${api.url}${path}`)).text();
+    const groups = await counted(/"waitingRequests":\d/, () => get('/jobs/groups'));
+    const page = await counted(/^(?!.*could not be counted)/s, () => get('/jobs'));
+    const metrics = await counted(/^leader_job_requests_waiting\{.*\} \d/m, () => api.metrics.metrics());
+
+    expect(JSON.parse(groups)).toMatchObject([{ waitingRequests: 3 }]);
+    expect(page).toContain('<b>3 stored requests</b> wait for a leader');
+    expect(metrics).toMatch(/^leader_job_requests_waiting\{.*\} 3$/m);
   });
 
   // The next test waits for several fixed delays, and uses nothing that depends on the engine.

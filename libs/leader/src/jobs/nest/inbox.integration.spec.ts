@@ -14,6 +14,7 @@ import {
 } from '../../../test/jobs/postgres-jobs.js';
 import { PostgresInbox } from '../../engines/postgres/postgres-inbox.js';
 import { PostgresLog } from '../../engines/postgres/postgres-log.js';
+import { UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { JobRequest } from '../core/job-request.js';
 import { encodeInboxRecord } from '../requests/inbox-record.js';
 import { InboxQueue } from '../requests/inbox-queue.js';
@@ -218,8 +219,16 @@ const reminders = (count: number, job = 'mail'): JobRequest[] =>
       const ids = Array.from({ length: 50 }, (_, count) => `ada-${count}`);
       await Promise.all(ids.map((id) => jobs.schedule('mail', { id, at: nextWeek })));
       const [waits, rounds] = [spyOn(RequestInbox.prototype, 'clearWay' as never), { count: 0 }];
+      /** `history` waits six times for at least 400 ms, which a stall can outlast. An earlier rejection is a bug. */
+      const isShown = async (id: string): Promise<boolean> => {
+        const began = performance.now();
+        const rows = await jobs.history('mail', { id }).catch((error: unknown) => {
+          if (!(error instanceof UnknownJobError) || performance.now() - began < 2400) throw error;
+        });
+        return rows !== undefined;
+      };
 
-      await until('the histories', () => (rounds.count++, Promise.all(ids.map((id) => jobs.history('mail', { id })))));
+      await until('the histories', async () => (rounds.count++, (await Promise.all(ids.map(isShown))).every(Boolean)));
 
       expect(waits.mock.calls.length).toBeLessThanOrEqual(12 * rounds.count);
       expect(await valueOf(admin, `SELECT count(*) FROM ${inbox}`)).toBeGreaterThan(2000);

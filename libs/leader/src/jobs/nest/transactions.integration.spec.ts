@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import { hasPooler, hasPostgres, startPooler, startPostgres, until } from '@toystore/harness';
+import { hasPooler, hasPostgres, polling, startPooler, startPostgres, until } from '@toystore/harness';
 import { afterTest } from '../../../test/after-test.js';
 import {
   asRole,
@@ -402,7 +402,10 @@ jest.setTimeout(120_000);
       const { jobs, runs } = await start(url, { engine: postgres(url, { callMs: 1000 }) });
       const isReady = jest.spyOn(RequestInbox.prototype, 'isReady', 'get');
       afterTest(() => isReady.mockRestore());
-      await jobs.unschedule('mail', 'ada', { transaction });
+      // Creating the inbox can take longer than this engine's callMs.
+      await polling({ retriesErrors: true })('the inbox', () =>
+        jobs.unschedule('mail', 'ada', { transaction }).then(() => true),
+      );
       await transaction.query('BEGIN');
       await until('the timeout', () => !(isReady.mock.contexts[0] as RequestInbox).isReady, 60_000);
 
