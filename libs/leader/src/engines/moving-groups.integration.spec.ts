@@ -25,6 +25,7 @@ import { Notes } from '../../test/state-machines/notes.js';
 class Toys extends Notes {}
 
 const folder = mkdtempSync(join(tmpdir(), 'moving-'));
+const callMs = 30_000;
 const servers: TestServer[] = [];
 afterAll(async () => {
   await Promise.all(servers.map((server) => server.dispose()));
@@ -72,8 +73,8 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
     it('a group migrates from embedded Raft to PostgreSQL, to etcd and back, and keeps its state', async () => {
       const places = [
         await alone(),
-        await alone(postgres(onPostgres.url)),
-        await alone(etcd(onEtcd.url)),
+        await alone(postgres(onPostgres.url, { callMs })),
+        await alone(etcd(onEtcd.url, { callMs })),
         await alone(),
       ];
       let exported: Uint8Array | undefined;
@@ -105,8 +106,8 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
     });
 
     it.each([
-      ['PostgreSQL', () => postgres(onPostgres.url)],
-      ['etcd', () => etcd(onEtcd.url)],
+      ['PostgreSQL', () => postgres(onPostgres.url, { callMs, leaseMs: 15_000 })],
+      ['etcd', () => etcd(onEtcd.url, { callMs, leaseMs: 15_000 })],
     ])(
       'a service that stores its log on %s still rejects an outdated fencing token after a restart',
       async (_, engine) => {

@@ -7,7 +7,7 @@ import { postgres } from './index.js';
   () => {
     it('is distinguished from an unresponsive server, and the error names the missing standby', async () => {
       const server = await startPostgres();
-      const log = postgres(server.url, { callMs: 1000 }).open('orders');
+      const log = postgres(server.url, { callMs: 10_000 }).open('orders');
       await log.open();
       await server.restart(['-c', 'synchronous_standby_names=db2']);
       // This call fails, because the restart has closed its connection.

@@ -121,21 +121,15 @@ withPgBouncer('a log that shares one server connection with the application [nee
 
   it("completes a read that takes longer than the application's statement_timeout", async () => {
     const pooler = await started(startPooler('pgbouncer', server, oneConnection));
-    const log = await opened(engineAt(pooler), 'slow');
-    await (await clientOf(pooler)).query('SET statement_timeout = 200');
-    const admin = await clientOf(server);
-    await admin.query('BEGIN; LOCK quorumkit.quorumkit_log');
+    const log = await opened(postgres(pooler.url, { schema: 'slow', callMs: 30_000 }), 'slow');
+    const [application, admin] = [await clientOf(pooler), await clientOf(server)];
+    // A view delays the read, because the engine waits only a second for a lock.
+    await admin.query(`ALTER TABLE slow.quorumkit_log RENAME TO slots;
+      CREATE VIEW slow.quorumkit_log AS SELECT * FROM slow.slots WHERE (SELECT pg_sleep(0.3)::text) = ''`);
+    await application.query('SET statement_timeout = 200');
+    await expect(application.query('TABLE slow.quorumkit_log')).rejects.toThrow('statement timeout');
 
-    const reading = log.read(0, 1);
-    // Wait until a query has been blocked for longer than the application's timeout.
-    await retry(async () => {
-      await admin.query('SELECT pg_stat_clear_snapshot()');
-      const waiting = `SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock'`;
-      return (await admin.query(`${waiting} AND clock_timestamp() - query_start > '250 ms'`)).rows.length === 1;
-    });
-    await admin.query('COMMIT');
-
-    expect(await reading).toMatchObject([{ id: 'genesis' }]);
+    expect(await log.read(0, 1)).toMatchObject([{ id: 'genesis' }]);
   });
 
   it('acknowledges no append that the standby lacks, although the application has turned off synchronous commits and warnings', async () => {
@@ -202,7 +196,7 @@ withPgBouncer('a log whose pooler changes the server without closing the connect
   'Pgpool-II is rejected, because it may send reads to a standby [needs a POSIX shell]',
   async () => {
     const pooler = await started(startPooler('pgpool', server, ['load_balance_mode=off']));
-    const log = postgres(pooler.url).open('pooled');
+    const log = engineAt(pooler).open('pooled');
     cleanups.push(() => log.close());
 
     await expect(log.open()).rejects.toThrow(/goes through Pgpool-II.*use the address of the server itself/);

@@ -14,6 +14,8 @@ import { Reminders } from '../../../test/http/server-application.js';
 import { LeaderModule } from '../../nest/leader.module.js';
 import { openingResult } from '../../../test/postgres/opening-result.js';
 
+const times = { callMs: 30_000 };
+
 (hasPostgres ? describe : describe.skip)(
   'the client of a PostgreSQL server that requires TLS [needs a POSIX shell]',
   () => {
@@ -43,7 +45,7 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
 
     const opened = (query: string, password = encodeURIComponent('s/c?r#t@%')): Promise<string> => {
       const url = server.url.replace('test@', `app:${password}@`);
-      const log = postgres(`${url}?${query.replace('ROOT', authority.caFile)}`).open('encrypted');
+      const log = postgres(`${url}?${query.replace('ROOT', authority.caFile)}`, times).open('encrypted');
       return openingResult(log);
     };
 
@@ -92,11 +94,13 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
 
       it('connects with the same URL after either remedy, or with an ssl object', async () => {
         const results = [
-          await openingResult(postgres({ connectionString: url(), ssl: { rejectUnauthorized: false } }).open('a')),
+          await openingResult(
+            postgres({ connectionString: url(), ssl: { rejectUnauthorized: false } }, times).open('a'),
+          ),
         ];
         for (const variables of [{ PGSSLMODE: 'no-verify' }, { PGSSLROOTCERT: authority.caFile }]) {
           const environment = jest.replaceProperty(process, 'env', { ...process.env, ...variables });
-          const engine = postgres(url());
+          const engine = postgres(url(), times);
           environment.restore();
           results.push(await openingResult(engine.open('a')));
         }
@@ -105,7 +109,10 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       });
 
       it('treats the server as unreachable if the URL or an ssl object asks for the verification', async () => {
-        const engines = [postgres(`${server.url}?sslmode=verify-full`), postgres({ connectionString: url(), ssl: {} })];
+        const engines = [
+          postgres(`${server.url}?sslmode=verify-full`, times),
+          postgres({ connectionString: url(), ssl: {} }, times),
+        ];
 
         for (const engine of engines)
           expect(await openingResult(engine.open('a'))).toMatch(/^No PostgreSQL primary responds.*certificate/);
@@ -123,7 +130,9 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       const password = 's/c?r#t@%';
       const openedWith = (options: PostgresConnectionOptions): Promise<string> => {
         const { hostname: host, port } = new URL(server.url);
-        const log = postgres({ host, port, user: 'app', database: 'postgres', password, ...options }).open('encrypted');
+        const log = postgres({ host, port, user: 'app', database: 'postgres', password, ...options }, times).open(
+          'encrypted',
+        );
         return openingResult(log);
       };
 

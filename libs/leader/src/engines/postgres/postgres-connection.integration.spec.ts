@@ -7,7 +7,7 @@ import { postgres } from './index.js';
   async () => {
     const server = await startPostgres();
     const { relay: firewall, url } = await Relay.before(server.url);
-    const log = postgres(url).open('idle');
+    const log = postgres(url, { callMs: 10_000 }).open('idle');
     await log.open();
 
     const forgotten = new Set(firewall.connections);

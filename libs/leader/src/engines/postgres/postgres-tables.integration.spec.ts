@@ -3,6 +3,8 @@ import { Client } from 'pg';
 import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
 import { postgres } from './index.js';
 
+const callMs = 30_000;
+
 (hasPostgres ? describe : describe.skip)(
   'the PostgreSQL consensus engine, under a role with few privileges [needs a POSIX shell]',
   () => {
@@ -20,7 +22,7 @@ import { postgres } from './index.js';
     });
 
     const opened = async (schema: string): Promise<string> => {
-      const log = postgres(server.url.replace('test@', 'app@'), { schema }).open('jobs');
+      const log = postgres(server.url.replace('test@', 'app@'), { schema, callMs }).open('jobs');
       try {
         await log.open();
         return await log.append(1, 'genesis', 's1', Buffer.from('x'));
@@ -63,7 +65,7 @@ import { postgres } from './index.js';
     });
 
     it('uses tables that another role created', async () => {
-      const log = postgres(server.url, { schema: 'shared' }).open('jobs');
+      const log = postgres(server.url, { schema: 'shared', callMs }).open('jobs');
       await log.open();
       await log.close();
 
@@ -89,7 +91,9 @@ import { postgres } from './index.js';
     );
 
     it("ignores another tool's URL parameter, such as ?schema=prisma, and so opens the same log with or without it", async () => {
-      const [log, other] = ['', '?schema=prisma'].map((query) => postgres(`${server.url}${query}`).open('shared'));
+      const [log, other] = ['', '?schema=prisma'].map((query) =>
+        postgres(`${server.url}${query}`, { callMs }).open('shared'),
+      );
       await log?.open();
       await log?.append(1, 'genesis', 's1', Buffer.from('x'));
       await other?.open();

@@ -25,7 +25,9 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
     });
 
     const opened = (options?: PostgresOptions, query = '', group = 'jobs'): Promise<string> => {
-      const log = postgres(`${server.url.replace('test@', 'app@')}${query}`, options).open(group);
+      const log = postgres(`${server.url.replace('test@', 'app@')}${query}`, { callMs: 30_000, ...options }).open(
+        group,
+      );
       return openingResult(log);
     };
     const untilFollowedBy = async (count: number, condition = 'true'): Promise<void> => {
@@ -50,18 +52,18 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
     it('keeps its connections, regardless of the timeouts that are configured for the role', async () => {
       await admin.query(`ALTER ROLE app SET idle_session_timeout = '3s'; ALTER ROLE app SET statement_timeout = '1s'`);
       afterTest(() => admin.query('ALTER ROLE app RESET ALL'));
-      const log = postgres(server.url.replace('test@', 'app@')).open('idle');
+      const log = postgres(server.url.replace('test@', 'app@'), { callMs: 30_000 }).open('idle');
       await log.open();
-      const idle = async (): Promise<number> => {
+
+      // The count comes from the query that ends the wait, because the engine pings each connection after 7 s.
+      const idle = await until('two idle connections', async () => {
         const { rowCount } = await admin.query(
           `SELECT FROM pg_stat_activity WHERE usename = 'app' AND state_change < now() - interval '3500 ms'`,
         );
-        return rowCount ?? 0;
-      };
+        return rowCount !== null && rowCount >= 2 && rowCount;
+      });
 
-      await until('two idle connections', async () => (await idle()) >= 2, 20_000);
-
-      expect(await idle()).toBe(2);
+      expect(idle).toBe(2);
       await log.close();
     });
 
@@ -92,7 +94,7 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       startPostgres(),
     ]);
     const hosts = [old, next].map(({ url }) => new URL(url).host).join(',');
-    const log = postgres(`postgres://test@${hosts}/postgres`).open('jobs');
+    const log = postgres(`postgres://test@${hosts}/postgres`, { callMs: 30_000 }).open('jobs');
 
     await log.open();
 

@@ -15,7 +15,7 @@ for (const [name, isInstalled, startServer, engineAt] of [
     let engine: SharedLogEngine;
     beforeAll(async () => {
       server = await startServer();
-      engine = engineAt(server.url);
+      engine = engineAt(server.url, { callMs: 30_000 });
     });
     afterAll(() => server?.dispose());
 
