@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import { Relay } from '@toystore/harness';
 import type { StatusReport } from '@toystore/lab';
+import { metStall } from './stalls.js';
 import { until } from './store-under-test.js';
 import { workspace } from './task-graph.js';
 
@@ -14,6 +15,7 @@ jest.setTimeout(180_000);
 
 const catalogs = ['catalog-1', 'catalog-2', 'catalog-3'];
 const replicas = ['order-1', 'order-2', 'order-3'];
+const attemptsMax = 3;
 const CLUSTER_SECRET = 's'.repeat(32);
 const ports = new Map<string, number>();
 const links: Relay[] = [];
@@ -63,24 +65,57 @@ async function request(path: string, order?: object) {
   return { status: response.status, body: (await response.json()) as { data: Record<string, number> } };
 }
 
-/** Three shoppers each buy their own toy twice, so each of them knows its exact stock. */
-async function expectNoFailure() {
+/**
+ * Three shoppers each buy their own toy twice, so each of them knows its exact stock. Rejects if a successful response
+ * has wrong data, and otherwise returns the requests that failed.
+ */
+async function failedRequests(): Promise<string[]> {
+  const failed: string[] = [];
+  const succeeded = async (path: string, order?: object) => {
+    const { status, body } = await request(path, order);
+    if (status === 200) return body;
+    failed.push(`${path}: ${status} ${JSON.stringify(body)}`);
+    return undefined;
+  };
   const shopping = ['tux', 'fox', 'whale'].map(async (name) => {
-    const first = await request(`/products/${name}`);
-    expect(first).toMatchObject({ status: 200 });
+    const first = await succeeded(`/products/${name}`);
+    if (first === undefined) return;
     for (const sold of [1, 2]) {
-      const placed = await request('/orders', { name, quantity: 1 });
-      expect(placed).toMatchObject({ status: 200 });
-      const paths = [`/products/${name}`, `/orders/${placed.body.data['order_number']}`, '/products', '/health/ready'];
-      expect(await Promise.all(paths.map((path) => request(path)))).toMatchObject([
-        { status: 200, body: { data: { quantity: Number(first.body.data['quantity']) - sold } } },
-        { status: 200, body: { data: { name } } },
-        { status: 200 },
-        { status: 200 },
-      ]);
+      const placed = await succeeded('/orders', { name, quantity: 1 });
+      if (placed === undefined) return;
+      const paths = [`/products/${name}`, `/orders/${placed.data['order_number']}`, '/products', '/health/ready'];
+      const [product, order] = await Promise.all(paths.map((path) => succeeded(path)));
+      if (product) expect(product).toMatchObject({ data: { quantity: Number(first.data['quantity']) - sold } });
+      if (order) expect(order).toMatchObject({ data: { name } });
     }
   });
   await Promise.all(shopping);
+  return failed;
+}
+
+async function untilOpen(): Promise<void> {
+  const succeeds = (...args: Parameters<typeof request>) =>
+    request(...args).then(
+      ({ status }) => status === 200,
+      () => false,
+    );
+  await until('the frontend is ready', () => succeeds('/health/ready'), 90_000);
+  await until('the store sells', () => succeeds('/orders', { name: 'lego', quantity: 1 }), 60_000);
+  await until('all members take part', async () => termsIn(await status()).every(Boolean), 60_000);
+}
+
+/**
+ * Repeats an observation, whatever its result, if this process stalled during it. The links run in this process, so
+ * such a stall is an outage of the network, which rightly fails requests and starts elections.
+ */
+async function withoutStall<T>(observe: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    const startedAtMs = performance.now();
+    const observed = await observe();
+    if (attempt === attemptsMax || !metStall(startedAtMs)) return observed;
+    roundTripMs = () => 0;
+    await untilOpen();
+  }
 }
 
 beforeAll(async () => {
@@ -97,14 +132,7 @@ beforeAll(async () => {
   };
   start('frontend-1', { ...(await settingsOf('frontend-1')), ...internal, PORT });
   shop = `http://127.0.0.1:${PORT}`;
-  const succeeds = (...args: Parameters<typeof request>) =>
-    request(...args).then(
-      ({ status }) => status === 200,
-      () => false,
-    );
-  await until('the frontend is ready', () => succeeds('/health/ready'), 90_000);
-  await until('the store sells', () => succeeds('/orders', { name: 'lego', quantity: 1 }), 60_000);
-  await until('all members take part', async () => termsIn(await status()).every(Boolean), 60_000);
+  await untilOpen();
 });
 
 afterAll(async () => {
@@ -116,22 +144,26 @@ afterAll(async () => {
 
 describe('a store with three catalogs on slow links', () => {
   it.each([200, 300, 400])('fails no request and keeps its leaders at round trips of %i ms', async (ms) => {
-    const before = await status();
-    roundTripMs = () => ms;
+    const { before, failed, after } = await withoutStall(async () => {
+      const before = await status();
+      roundTripMs = () => ms;
+      return { before, failed: await failedRequests(), after: await status() };
+    });
 
-    await expectNoFailure();
-
-    expect(termsIn(await status())).toEqual(termsIn(before));
+    expect(failed).toEqual([]);
+    expect(termsIn(after)).toEqual(termsIn(before));
   });
 
   it('fails no request if only the leaders are slow, and status names them', async () => {
-    const { leader, catalogLeader } = await status();
-    const machine = [leader, catalogLeader, 'catalogs'];
-    roundTripMs = (from, to) => (machine.includes(from) === machine.includes(to) ? 0 : 400);
+    const { leaders, failed, report } = await withoutStall(async () => {
+      const { leader, catalogLeader } = await status();
+      const machine = [leader, catalogLeader, 'catalogs'];
+      roundTripMs = (from, to) => (machine.includes(from) === machine.includes(to) ? 0 : 400);
+      return { leaders: [catalogLeader, leader], failed: await failedRequests(), report: await lab('status') };
+    });
 
-    await expectNoFailure();
-
-    expect((await lab('status')).match(/^\S+(?= is slow: .* takes \d+ ms)/gm)?.sort()).toEqual([catalogLeader, leader]);
+    expect(failed).toEqual([]);
+    expect(report.match(/^\S+(?= is slow: .* takes \d+ ms)/gm)?.sort()).toEqual(leaders);
   });
 
   it('serves cache hits again when the links recover, and keeps every invariant', async () => {
