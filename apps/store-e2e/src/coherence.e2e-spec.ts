@@ -107,17 +107,20 @@ describe('the stock that shoppers see', () => {
     const { store } = sut;
     const lists = ['/products', '/products?page=1'].map((path) => `${store.urls[1]}${path}`);
     const tags = new Map<string, string>();
-    /** Returns the stock of the first toy, or else the status, for each list of the second frontend. */
-    const poll = (): Promise<unknown[]> =>
-      Promise.all(
-        lists.map(async (url) => {
-          const response = await fetch(url, { headers: { 'if-none-match': tags.get(url) ?? '"none"' } });
-          const body = await response.text();
-          if (response.status !== 200) return `status ${response.status}`;
-          tags.set(url, response.headers.get('etag') ?? '');
-          return (JSON.parse(body) as ProductList).data[0]?.quantity;
-        }),
-      );
+    /** Returns the stock of the first toy in a list of the second frontend, or else the status. */
+    const read = async (url: string): Promise<number | string | undefined> => {
+      const response = await fetch(url, { headers: { 'if-none-match': tags.get(url) ?? '"none"' } });
+      const body = await response.text();
+      if (response.status !== 200) return `status ${response.status}`;
+      tags.set(url, response.headers.get('etag') ?? '');
+      return (JSON.parse(body) as ProductList).data[0]?.quantity;
+    };
+    const poll = (): Promise<unknown[]> => Promise.all(lists.map(read));
+    const firstAvailable = (url: string): Promise<number | string> =>
+      until(`${url} is available`, async () => {
+        const shown = await read(url);
+        return shown !== 'status 503' && shown;
+      });
     const unavailable = ['status 503', 'status 503'];
     expect([await poll(), await poll()]).toEqual([
       [100, 100],
@@ -128,7 +131,8 @@ describe('the stock that shoppers see', () => {
     await buy('tux', 1);
     expect(await poll()).toEqual(unavailable);
     await store.heal();
-    expect(await poll()).toEqual([99, 99]);
+    // Right after a timeout, the frontend gives the catalog only 250 ms to send the same list.
+    expect(await Promise.all(lists.map(firstAvailable))).toEqual([99, 99]);
 
     await store.pause('frontend-2');
     await buy('tux', 1);
