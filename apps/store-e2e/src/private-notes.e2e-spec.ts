@@ -9,8 +9,6 @@ describe('the note of an order', () => {
   const get = (path: string): Promise<Response> => fetch(`${sut.store.url}${path}`);
   beforeAll(async () => {
     sut = await startStoreUnderTest({ stock: 1_000 });
-    // The replicas trace their messages only after the first request for them.
-    await sut.store.messageTraces(0);
     expect(await sut.shop.placeOrder(order)).toMatchObject({ orderNumber: 0 });
   }, 180_000);
   afterAll(() => sut?.stop(), 60_000);
@@ -25,11 +23,17 @@ describe('the note of an order', () => {
   );
 
   it('is not in the traces of the messages that replicated it', async () => {
-    const traces = JSON.stringify(await sut.store.messageTraces(0));
+    // A replica keeps its messages only for 5 s after a request for them, and a trace that takes 800 ms is omitted.
+    await until('the replication of an order is traced', async () => {
+      const sinceMs = Date.now();
+      await sut.store.messageTraces(sinceMs);
+      expect(await sut.shop.placeOrder({ ...order, key: crypto.randomUUID() })).toMatchObject({ kind: 'placed' });
+      const traces = JSON.stringify(await sut.store.messageTraces(sinceMs));
 
-    expect(traces).toContain('AppendEntries: entries=');
-    expect(traces).not.toContain('Elm Road');
-  });
+      expect(traces).not.toContain('Elm Road');
+      return traces.includes('AppendEntries: entries=');
+    });
+  }, 120_000);
 
   it('is not revealed to a client that reuses its key', async () => {
     const outcome = await sut.shop.placeOrder({ ...order, note: 'a guess' });
