@@ -41,19 +41,22 @@ describe('the public API', () => {
   });
 
   it('serves a cached product with cache headers, and responds with 304 to its ETag', async () => {
-    await fetch(`${url}/products/whale`);
-    const hit = await fetch(`${url}/products/whale`);
+    // Nothing is cached while the frontend has no lease, which a stall can cost it.
+    const hit = await until('a second read is a hit', async () => {
+      await fetch(`${url}/products/whale`);
+      const second = await fetch(`${url}/products/whale`);
+      return /; ?hit/.test(second.headers.get('cache-status') ?? '') && second;
+    });
     const etag = hit.headers.get('etag') ?? '';
 
     const unchanged = await fetch(`${url}/products/whale`, { headers: { 'if-none-match': etag } });
 
     expect(await hit.json()).toEqual({ data: { name: 'whale', price: expect.any(Number), quantity: 100 } });
-    expect(hit.headers.get('cache-status')).toMatch(/; ?hit/);
     expect(hit.headers.get('cache-control')).toBe('no-cache');
     expect(Number(hit.headers.get('age'))).toBeGreaterThanOrEqual(0);
     expect(etag).toMatch(/^".+"$/);
     expect([unchanged.status, await unchanged.text()]).toEqual([304, '']);
-  });
+  }, 120_000);
 
   it('places an order and returns it by number', async () => {
     const placed = await order('{"name":"tux","quantity":3}');
