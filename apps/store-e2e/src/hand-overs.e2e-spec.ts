@@ -77,7 +77,11 @@ describe('a store whose processes are stopped and restarted under load', () => {
     await shopping(async (shoppers) => {
       await sut.store.kill(highestPriority, 'SIGKILL');
       await served(shoppers);
-      const { leader: successor, services } = await sut.store.status();
+      // If order-1 has won the election, nobody leads for a moment when order-2 takes over from it.
+      const { leader: successor, services } = await until('a successor leads', async () => {
+        const status = await sut.store.status();
+        return status.leader !== null && status;
+      });
       const termBetween = Math.max(...services.map(({ kind, term }) => (kind === 'order' ? (term ?? 0) : 0)));
       const { pid } = sut.store.start(highestPriority);
       const startedAtMs = performance.now();
