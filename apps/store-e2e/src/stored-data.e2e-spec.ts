@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { type OrderPlaced, type ProductResult, StoreClient, UndiciTransport } from '@toystore/contracts';
+import { type OrderPlaced, type ProductResult, type StoreClient, UndiciTransport } from '@toystore/contracts';
 import { type LocalStore, type VerifyReport, startStore } from '@toystore/lab';
 import { readBack } from './read-back.js';
+import { StallTolerantClient } from './stall-tolerant-client.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));
 const folders: string[] = [];
@@ -78,7 +79,11 @@ describe('a data folder that an earlier release has written', () => {
         const store = await startStore({ port: 'free', dataDir, env: { RESTOCK_INTERVAL_MS: '3600000' } });
         stores.push(store);
         const transport = new UndiciTransport({ baseUrl: store.url, receiver: 'store', connections: 8 });
-        return { store, shop: new StoreClient(transport, { sessionId: 'e2e' }), close: () => transport.close() };
+        return {
+          store,
+          shop: new StallTolerantClient(transport, { sessionId: 'e2e' }),
+          close: () => transport.close(),
+        };
       };
 
       const first = await start();
