@@ -2,6 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres } from '@toystore/harness';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
+/** A run needs a fixed number of hits and writes, which takes one minute on an idle machine and six on a busy one. */
+const minutes = 20;
+
 // The PostgreSQL consensus engine is omitted here, because apps/packages-e2e tests it with the manual's example.
 (hasPostgres ? describe : describe.skip)(
   'five application processes with coherent caches over one PostgreSQL database',
@@ -10,7 +13,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
       'serve no stale price while faults are injected into their leader (consensus engine: %s)',
       async (engine) => {
         const { output, text } = await runTool(
-          `instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '),
+          `instances-live --engine ${engine} --reads 1 --minutes ${minutes} --json`.split(' '),
         );
 
         // Assert the number of cache hits, which the tool waits to reach. The hit ratio depends on the machine.
@@ -18,7 +21,8 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
         if (stale !== 0) throw new Error(`Stale prices were served:\n${text}`);
         expect(hits).toBeGreaterThanOrEqual(80_000);
       },
-      600_000,
+      // The tool's limit excludes the start of the processes, and the waits for their first hits after a fault.
+      (minutes + 10) * 60_000,
     );
   },
 );
