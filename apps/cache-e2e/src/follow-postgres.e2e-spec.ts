@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 
 import * as cache from '@quorumkit/cache';
+import { startHoldingProxy } from './holding-proxy.js';
 import { selfContained, platforms, schemaWindow, TestBed, until, type Request, type Route } from './test-bed.js';
 import * as postgres from '@quorumkit/cache/postgres';
 import { hasPostgres, startPostgres, type TestServer } from '@toystore/harness';
@@ -39,17 +40,20 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
 
     it('serves a hit without polling the database within maxStalenessMs, unless the route sets it to 0', async () => {
-      const strict = { handler: 'select price from toys where id = 1', maxStalenessMs: 0 };
-      const { get, warm } = await bed.start({ platform, maxStalenessMs: 60_000, routes: { strict } });
+      const { url, holdResponseTo } = await startHoldingProxy(bed);
+      const pool = bed.newPool({ connectionString: url });
+      const price = () => bed.read('select price from toys where id = 1', pool);
+      const routes = { price, strict: { handler: price, maxStalenessMs: 0 } };
+      const { get, warm } = await bed.start({ platform, url, maxStalenessMs: 60_000, routes });
       await Promise.all([warm('price'), warm('strict')]);
       await bed.sql('update toys set price = 11');
       expect((await get('strict')).value).toBe(11);
       await warm('price');
 
-      const lock = await bed.session();
-      await lock.query('begin; lock quorumkit_cache.changes');
+      // A request that waited for a poll would wait until this one has timed out, and then miss.
+      const release = await holdResponseTo('quorumkit_cache.poll');
 
-      expect(await get('price')).toMatchObject({ value: 11, isHit: true });
+      expect(await get('price').finally(release)).toMatchObject({ value: 11, isHit: true });
     });
   });
 

@@ -97,11 +97,12 @@ async function hitsOf({ get }: Instance, route: string, count = 4): Promise<numb
         const gate = createGate();
         const hasRead = createGate();
         let isFirst = true;
+        let dropping: Method | undefined;
         const handler = async () => {
           if (!isFirst) return bed.read(clock);
           isFirst = false;
           await bed.read(price);
-          dropWrappers();
+          dropping = dropWrappers();
           const time = await bed.read(clock);
           hasRead.open();
           if (when === 'after') await gate.passed;
@@ -111,7 +112,6 @@ async function hitsOf({ get }: Instance, route: string, count = 4): Promise<numb
 
         const first = instance.get('clock');
         await hasRead.passed;
-        const dropping = client.query;
         if (when === 'after') await until(() => client.query !== dropping);
         gate.open();
 
