@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { freePort } from '@quorumkit/leader/testing';
+import { until } from '@toystore/harness';
 
 describe('the examples in the cache manual', () => {
   const apps: INestApplication[] = [];
@@ -51,11 +52,17 @@ describe('the examples in the cache manual', () => {
     const PORT = (process.env['PORT'] = String(await freePort()));
     await run('owner');
     await run('reader');
-    while (!(await request(PORT)).how.includes('; hit;')) await new Promise((resolve) => setTimeout(resolve, 20));
+    // The reader serves no hits while its lease has lapsed, which a stall of two seconds causes.
+    const nextHit = () =>
+      until('a hit', async () => {
+        const reply = await request(PORT);
+        return reply.how.includes('; hit;') ? reply : undefined;
+      });
+    await nextHit();
 
     await request(OWNER_PORT, 'PUT', { price: 11 });
 
     expect((await request(PORT)).price).toBe(11);
-    expect((await request(PORT)).how).toContain('; hit;');
+    expect((await nextHit()).price).toBe(11);
   });
 });

@@ -142,6 +142,8 @@ async function startOwner(stock: Stock, options: Partial<CachePublisherOptions> 
     auth: authenticator('catalog'),
     leaseMs: 60_000,
     heartbeatMs: 100,
+    // An invalidation that times out is sent again, and a test counts them.
+    deliveryTimeoutMs: 60_000,
     metrics: false,
     ...options,
   });
@@ -419,13 +421,12 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
   it('after the owner restarts, the frontend drops its entries, and no write completes until earlier leases have expired', async () => {
     const frontend = await startFrontend(owner);
     await frontend.get('tux');
-    const port = Number(new URL(owner.url).port);
     await owner.close();
     running.splice(running.indexOf(owner), 1);
     const { stock } = owner;
     stock.epoch = 2;
 
-    const restarted = await startOwner(stock, {}, port);
+    const restarted = await startOwner(stock, {}, Number(new URL(owner.url).port));
     const openedAt = performance.now();
     restarted.publisher.open(2, { graceMs: 300 });
     await restarted.publisher.mutate('products/tux', () => stock.sell('tux'));

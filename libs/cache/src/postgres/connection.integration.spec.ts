@@ -72,6 +72,8 @@ describe.each([
   async function connect(): Promise<Connection> {
     server = createServer({ allowHalfOpen: true }, (accepted) => {
       socket = accepted.once('data', () => accepted.write(response));
+      // A client that closes before it has read the response resets the connection.
+      socket.on('error', () => undefined);
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { port } = server.address() as AddressInfo;
