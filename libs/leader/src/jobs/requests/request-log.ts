@@ -165,8 +165,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   async settle(): Promise<boolean> {
     const { inbox, ledger, clock } = this;
     if (inbox === undefined || !ledger.coverage?.takesInbox || !ledger.hasHandler) return true;
-    // A longer wait would not help if the server fails.
-    const isSettled = this.settled().catch(() => true);
+    const isSettled = this.settled().catch(() => false);
     return within(clock, this.settleDeadline(), isSettled, () => false);
   }
 
