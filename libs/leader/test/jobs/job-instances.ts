@@ -32,8 +32,9 @@ type StartGroup = <const Setups extends readonly Setup[]>(
   setups: Setups,
 ) => Promise<{ [At in keyof Setups]: Instance }>;
 
-/** These tests need a stable leader. On a busy machine, a garbage collection or an fsync can outlast the default lease. */
+// These tests need a stable leader. On a busy machine, a garbage collection or an fsync can outlast the default times.
 const etcdTimes = { leaseMs: 15_000 };
+const raftTimes = { electionTimeoutMs: [5000, 6000] } as const;
 
 let groups = 0;
 
@@ -65,7 +66,7 @@ async function startGroup(setups: readonly Setup[], server: TestServer | undefin
       const { providers, leaseMs, ...options } = setups[offset] as Setup;
       const place =
         server === undefined
-          ? { members, dataDir: await temporaryFolder('job-instance-') }
+          ? { members, dataDir: await temporaryFolder('job-instance-'), ...(members.length > 1 && raftTimes) }
           : {
               members: [member],
               engine: engineAt(server.url, server.url.startsWith('etcd') ? etcdTimes : { ...(leaseMs && { leaseMs }) }),
