@@ -1,3 +1,4 @@
+export { lengthenDeadlines } from './long-deadlines.js';
 export { afterThisProcess, sendSignal, spawnGroup } from './process-group.js';
 export { Relay } from './relay.js';
 export { RunningProgram } from './running-program.js';

@@ -1,19 +1,14 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it, jest } from '@jest/globals';
-import { type TransportCall, UndiciTransport } from '@toystore/contracts';
+import { expect, it } from '@jest/globals';
+import { UndiciTransport } from '@toystore/contracts';
+import { lengthenDeadlines } from '@toystore/harness';
 import { unfinished } from './tour-actions.js';
 import type { TouredStore } from './toured-store.js';
 
 // A stall must not make the request for the toys time out, because the error would then omit the sold-out toys.
-const { request: send } = UndiciTransport.prototype;
-jest.spyOn(UndiciTransport.prototype, 'request').mockImplementation(function (
-  this: UndiciTransport,
-  call: TransportCall,
-) {
-  return send.call(this, { ...call, deadlineMs: 60_000 });
-});
+lengthenDeadlines(UndiciTransport);
 
 // prettier-ignore
 it.each([

@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { type TransportCall, UndiciTransport } from '@toystore/contracts';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { UndiciTransport } from '@toystore/contracts';
+import { lengthenDeadlines } from '@toystore/harness';
 import { StockBound } from '../verdict/stock-bound.js';
 import { ChangeClock } from './change-clock.js';
 import { watchRestocks } from './restock-watch.js';
@@ -13,13 +14,7 @@ import { watchRestocks } from './restock-watch.js';
 type Poll = { readonly sequence: number; readonly stock: Readonly<Record<string, number>> } | 'refused' | 'cut';
 
 // Each scripted response is sent only once, so a stall must not make its poll time out.
-const { request: send } = UndiciTransport.prototype;
-jest.spyOn(UndiciTransport.prototype, 'request').mockImplementation(function (
-  this: UndiciTransport,
-  call: TransportCall,
-) {
-  return send.call(this, { ...call, deadlineMs: 60_000 });
-});
+lengthenDeadlines(UndiciTransport);
 
 const servers: Server[] = [];
 afterEach(async () => {

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { freePort } from '@quorumkit/leader/testing';
-import type { KnownFrontend, SettingsAudit } from '@toystore/contracts';
-import { useLongDeadlines } from '../../test/long-deadlines.js';
+import { type KnownFrontend, type SettingsAudit, UndiciTransport } from '@toystore/contracts';
+import { lengthenDeadlines } from '@toystore/harness';
 import { statusTable } from '../cli/tables.js';
 import { hostsWithoutFrontend } from '../observation/find-frontends.js';
 import type { ServiceStatus, StatusReport } from '../observation/status-report.js';
 import { runOnMembers } from './member-store.js';
 
-useLongDeadlines();
+lengthenDeadlines(UndiciTransport);
 
 const servers: Server[] = [];
 afterEach(() => servers.splice(0).forEach((server) => server.close()));

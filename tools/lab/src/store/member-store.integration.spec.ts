@@ -1,12 +1,13 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { freePort } from '@quorumkit/leader/testing';
+import { UndiciTransport } from '@toystore/contracts';
+import { lengthenDeadlines } from '@toystore/harness';
 import { HmacAuthenticator, type UnauthenticatedCallError } from '@toystore/service';
-import { useLongDeadlines } from '../../test/long-deadlines.js';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { statusTable } from '../cli/tables.js';
 import type { LabCommand } from '../control/lab-command.js';
@@ -71,7 +72,9 @@ describe('runOnMembers, which runs a CLI command against a store that was deploy
 });
 
 describe("cluster members that reject the CLI's credentials", () => {
-  useLongDeadlines();
+  let restoreDeadlines: () => void;
+  beforeAll(() => void (restoreDeadlines = lengthenDeadlines(UndiciTransport)));
+  afterAll(() => restoreDeadlines());
   const servers: Server[] = [];
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
   const otherSecret = 'b'.repeat(32);

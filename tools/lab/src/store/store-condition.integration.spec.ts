@@ -2,12 +2,13 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { useLongDeadlines } from '../../test/long-deadlines.js';
+import { UndiciTransport } from '@toystore/contracts';
+import { lengthenDeadlines } from '@toystore/harness';
 import { statusTable } from '../cli/tables.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import { runOnMembers } from './member-store.js';
 
-useLongDeadlines();
+lengthenDeadlines(UndiciTransport);
 
 const servers: Server[] = [];
 afterEach(() => {
