@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres } from '@toystore/harness';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
-/** A run needs a fixed number of hits and writes, which takes one minute on an idle machine and six on a busy one. */
-const minutes = 20;
+/** A run takes about a minute, but needs the machine to itself, because its readers use all the CPU time that they get. */
+const minutes = 8;
 
 // The PostgreSQL consensus engine is omitted here, because apps/packages-e2e tests it with the manual's example.
 (hasPostgres ? describe : describe.skip)(
@@ -22,7 +22,7 @@ const minutes = 20;
         expect(hits).toBeGreaterThanOrEqual(80_000);
       },
       // The tool's limit excludes the start of the processes, and the waits for their first hits after a fault.
-      (minutes + 10) * 60_000,
+      (minutes + 4) * 60_000,
     );
   },
 );
