@@ -77,7 +77,7 @@ describe('a store whose processes are stopped and restarted under load', () => {
     await shopping(async (shoppers) => {
       await sut.store.kill(highestPriority, 'SIGKILL');
       await served(shoppers);
-      // If order-1 has won the election, nobody leads for a moment when order-2 takes over from it.
+      // If order-1 has won the election, there is briefly no leader while order-2 takes over from it.
       const { leader: successor, services } = await until('a successor leads', async () => {
         const status = await sut.store.status();
         return status.leader !== null && status;
